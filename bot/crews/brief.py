@@ -57,6 +57,13 @@ class TheoryFact:
     """The work that the item's text only cites, as in "see #3"."""
     confirmed: tuple[FactId, ...] = ()
     """The work that a person has linked for the item, although its text does not name that."""
+    is_wrapped: bool = False
+    """Whether ``words`` are only the first line of a sentence."""
+
+    @property
+    def quoted_words(self) -> str:
+        """The item's words, with an ellipsis if its sentence goes on."""
+        return f"{self.words} …" if self.is_wrapped and not self.words.endswith("…") else self.words
 
     @property
     def names_its_work(self) -> bool:
@@ -108,6 +115,10 @@ class WorkSearch:
     """The number of items that are no candidates because a person has unlinked or rejected them."""
     lacks_search_words: bool = False
     """Whether most items are in another language than the plan, and no model has written search words in theirs."""
+    suggested: tuple[FactId, ...] = ()
+    """Those ``candidates`` that match the plan by the ranking of suggestions."""
+    mentioned: tuple[FactId, ...] = ()
+    """Those ``candidates`` that the plan or its work mentions, or that mention them."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,7 +2,7 @@
 
 import re
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import chain, islice
 
@@ -26,7 +26,7 @@ It is high because most checkboxes are right.
 MIN_GUESS_SCORE = 0.3
 """The lowest similarity of a line and an unlinked item. It is high, since a search has chosen them among thousands."""
 MAX_OFFERED_ITEMS = 20
-"""How many unlinked items a draft without a model offers to a person."""
+"""The most unlinked items that a draft without a model offers to a person."""
 MIN_SHARED_WORDS = 2
 MIN_EXCLUDED_SHARE = 0.6
 """The share of a title's words that a line under "Out of scope" must have to rule out that item."""
@@ -117,7 +117,7 @@ def add_guesses(item_results: Iterable[Found], brief: Brief) -> tuple[Found, ...
     named_ids = {work_id for line in brief.theory for work_id in line.refers}
     index = TfidfIndex((work, count_terms(work.title, work.body)) for work in _list_candidates_in_scope(brief))
 
-    likeliest = set(list_likeliest_candidates(brief))
+    likeliest = set(_list_likeliest_candidates(brief))
 
     def is_good_candidate(work: WorkFact, score: float, terms: TermCounts) -> bool:
         title_terms = count_terms(work.title)
@@ -146,11 +146,9 @@ def add_guesses(item_results: Iterable[Found], brief: Brief) -> tuple[Found, ...
     return tuple(map(add_guess, item_results))
 
 
-def list_likeliest_candidates(brief: Brief) -> list[WorkFact]:
+def _list_likeliest_candidates(brief: Brief) -> list[WorkFact]:
     """List the first candidates of the search that share some words with the plan, or with its linked work."""
-    linked_titles = (work.title for work in brief.work if not work.is_unlinked)
-    plan_texts = (brief.title, *(line.text or line.words for line in _split_by_scope(brief)[0]), *linked_titles)
-    plan_terms = {term for text in plan_texts for term in count_terms(text)}
+    plan_terms = {term for text in _list_plan_texts(brief) for term in count_terms(text)}
     similar = (
         work
         for work in _list_candidates_in_scope(brief)
@@ -178,26 +176,51 @@ def _list_candidates_in_scope(brief: Brief) -> list[WorkFact]:
     work_by_id = {work.id: work for work in brief.work}
     wanted, excluded = ([count_terms(line.text or line.words) for line in lines] for lines in _split_by_scope(brief))
 
-    def count_shared_terms(title: TermCounts, lines: Iterable[TermCounts]) -> int:
-        return max((len(title.keys() & line.keys()) for line in lines), default=0)
-
     def is_in_scope(work: WorkFact) -> bool:
         title = count_terms(work.title)
-        shared_count = count_shared_terms(title, excluded)
-        return shared_count < MIN_EXCLUDED_SHARE * len(title) or shared_count <= count_shared_terms(title, wanted)
+        shared_count = _count_shared_terms(title, excluded)
+        return shared_count < MIN_EXCLUDED_SHARE * len(title) or shared_count <= _count_shared_terms(title, wanted)
 
     candidates = map(work_by_id.__getitem__, brief.search.candidates if brief.search else ())
     return [*filter(is_in_scope, candidates)]
 
 
-def list_offers(item_results: Iterable[Found], brief: Brief) -> dict[WorkFact, TheoryFact | None]:
+def list_offers(item_results: Sequence[Found], brief: Brief) -> dict[WorkFact, TheoryFact | None]:
     """Return the unlinked items among which a person may pick, each with the line whose guess it is, if any."""
     offers: dict[WorkFact, TheoryFact | None] = {}
     for found in item_results:
         if found.guess and found.guess.is_unlinked:
             offers.setdefault(found.guess, found.item)
-    others = [work for work in list_likeliest_candidates(brief) if work not in offers]
+    others = [work for work in _list_candidates_with_evidence(brief) if work not in offers]
+    # A pull request whose title names the plan is a candidate, but has its row as linked work.
+    others = [work for work in others if not any(work in found.works for found in item_results)]
     return offers | dict.fromkeys(others[: max(0, MAX_OFFERED_ITEMS - len(offers))])
+
+
+def _list_candidates_with_evidence(brief: Brief) -> list[WorkFact]:
+    """List the candidates that are suggested for the plan, or mentioned and about the same as a line or its work."""
+    if brief.search is None:
+        return []
+    search = brief.search
+    plan_terms = [*map(count_terms, _list_plan_texts(brief))]
+
+    def has_evidence(work: WorkFact) -> bool:
+        # Plans also cite old bugs, and "other-project #230" is read as a number of their own repository.
+        is_on_topic = _count_shared_terms(count_terms(work.title), plan_terms) >= MIN_SHARED_WORDS
+        return work.id in search.suggested or (work.id in search.mentioned and is_on_topic)
+
+    return [*filter(has_evidence, _list_candidates_in_scope(brief))]
+
+
+def _list_plan_texts(brief: Brief) -> list[str]:
+    """List the plan's title, the lines that it asks for, and the titles of its linked work."""
+    linked_titles = (work.title for work in brief.work if not work.is_unlinked)
+    return [brief.title, *(line.text or line.words for line in _split_by_scope(brief)[0]), *linked_titles]
+
+
+def _count_shared_terms(title: TermCounts, lines: Iterable[TermCounts]) -> int:
+    """Return the most terms that ``title`` shares with one of ``lines``."""
+    return max((len(title.keys() & line.keys()) for line in lines), default=0)
 
 
 def _shares_enough_words(line_terms: TermCounts, title_terms: TermCounts) -> bool:

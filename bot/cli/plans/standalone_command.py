@@ -10,7 +10,6 @@ from tempfile import TemporaryDirectory
 import click
 
 from bot.basics.errors import Misconfigured, UserMistake
-from bot.basics.vocabulary import Language
 from bot.cli.operations import show_and_get_exit_code
 from bot.cli.output.formatting import print_safe_text, wants_json
 from bot.cli.output.markdown import is_stdout_terminal, show_sentences
@@ -34,7 +33,7 @@ from bot.config.variables import NO_AGENT, read_variables_with_defaults
 from bot.crews.settings import EXTRACTIVE, CrewSettings
 from bot.crews.shell import CrewPool
 from bot.features.plans.drafts.commands import Docs
-from bot.features.plans.drafts.texts import TEXTS, explain_crew_fault
+from bot.features.plans.drafts.texts import explain_crew_fault
 from bot.record.draft import CrewFault, DraftPurpose
 from bot.system.event_loop import new_event_loop
 from bot.system.terminal import WINDOWS
@@ -134,7 +133,7 @@ def _build_reply(draft: StandaloneDraft, unserved: UnservedCommand) -> CommandRe
         paragraphs.insert(0, OUTSIDER_PLAN)
         report = replace(report, fault=None)
     elif not draft.text and report.fault is CrewFault.EMPTY:
-        paragraphs.insert(0, TEXTS[Language.ENGLISH].nothing_to_report(purpose=unserved.command.purpose.value))
+        paragraphs.insert(0, draft.why_empty)
     elif not draft.text:
         reason = explain_crew_fault(report.fault or CrewFault.BROKEN, report.flaws, agent=report.agent, is_split=False)
         paragraphs.insert(0, f"No draft could be made: {reason}.")

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from bot.basics.errors import UserMistake
-from bot.basics.vocabulary import OPERATOR_LOGIN, IssueRef, Language
+from bot.basics.vocabulary import OPERATOR_LOGIN, IssueId, IssueRef, Language
 from bot.cli.client.targets import ScanTarget
 from bot.cli.scan.estimated_rights import EstimatedRights
 from bot.cli.scan.github import ReadOnlyGitHub
@@ -29,10 +29,12 @@ from bot.features.plans.drafts.inbounds import CrewReported, make_report_cause
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.features.plans.drafts.texts import describe_activity
 from bot.features.plans.drafts.writers.draft_runner import DraftRunner
+from bot.features.plans.drafts.writers.draft_writer import build_item_audience
+from bot.features.plans.drafts.writers.reports import explain_empty_report
 from bot.features.plans.drafts.writers.theory_runner import TheoryRunner
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.why.cause_history import read_cause_events
-from bot.record.draft import DraftPurpose, ModelUsage
+from bot.record.draft import CrewFault, DraftPurpose, ModelUsage
 from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.payload import Received
 from bot.text.mentions import ItemMention
@@ -54,6 +56,8 @@ class StandaloneDraft:
     report: CrewReported
     text: str
     """The draft as Markdown. It is empty if none could be written."""
+    why_empty: str
+    """The sentence that says why there is nothing to propose, if that is so."""
     sources: DraftSourceReader
     has_estimated_rights: bool
     is_read_only: bool
@@ -129,10 +133,16 @@ class DraftSession:
         await sources.read_work(home, plan)
         async with self.count_usage(scanner.context) if self.count_usage else nullcontext(lambda: None) as save_usage:
             report = await self._write_draft(scanner, ref, save_usage)
+        why_empty = ""
+        if report.fault is CrewFault.EMPTY:
+            item = IssueId(home.snapshot.id, ref.number)
+            audience = build_item_audience(item, scanner.context)
+            why_empty = explain_empty_report(item, self.command.purpose, audience, Language.ENGLISH)
         return StandaloneDraft(
             plan=ref,
             report=report,
             text=(report.body and scanner.context.words(report.body)) or "",
+            why_empty=why_empty,
             sources=sources,
             has_estimated_rights=bool(rights.repositories),
             is_read_only=home.read_only,

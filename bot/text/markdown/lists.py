@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterator, Sequence
 from html import unescape
+from itertools import pairwise
 
 from bot.text.bot_address import find_line_bounds
 from bot.text.headings import MAX_LABEL_CHARS
@@ -30,6 +31,21 @@ def is_list_introduction(line: VisibleLine, source: str) -> bool:
     raw_text = source[line.start : line.end]
     is_bold = raw_text.startswith(("**", "__")) and raw_text.endswith(("**", "__"))
     return len(line.text) <= MAX_LABEL_CHARS and (is_bold or line.text.rstrip().endswith(":"))
+
+
+def find_wrapped_lines(lines: Sequence[VisibleLine], source: str) -> set[int]:
+    """Return the start offsets of the lines whose sentence goes on in the next line."""
+    starts = set[int]()
+    for line, next_line in pairwise(lines):
+        if line.block is not BlockKind.PARAGRAPH or next_line.block is not BlockKind.PARAGRAPH:
+            continue
+        between = source[line.end : next_line.start]
+        if between.count("\n") != 1 or find_list_marker(next_line, source):
+            continue
+        is_continued = between.endswith((" ", "\t")) or next_line.text[:1].islower()
+        if is_continued and not source[line.start : line.end].rstrip("*_ \r").endswith((".", "!", "?", "…")):
+            starts.add(line.start)
+    return starts
 
 
 def find_checklist_lines(lines: Sequence[VisibleLine], source: str) -> set[int]:

@@ -105,7 +105,37 @@ def test_summary_has_work_that_is_linked_by_text_comment_and_github(run):
 def test_changelog_lists_finished_work_since_the_date(run):
     assert "api#8" in draft(run, kind="--changelog")["text"]
     output = run("docs", "--changelog", "--since", "7d", f"--issue={PLAN}", "--json")
-    assert json.loads(output.out)["message"].startswith("Nothing to propose: no work of this issue is finished")
+    message = json.loads(output.out)["message"]
+    assert message.startswith("Nothing to propose: all finished work of this issue is older than the date of `--since`")
+    assert "The latest is from 20" in message
+
+
+def test_empty_changelog_says_that_no_work_is_finished(run):
+    message = draft(run, "octo/api#21", "--changelog")["message"]
+    assert message.startswith("Nothing to propose: no work of this issue is finished.")
+
+
+def test_changelog_does_not_quote_a_task_that_names_its_issue(run, hub):
+    hub.act(acts.OpenIssue("anna", API, "Release", "- [ ] #8 — the first step", 25))
+    text = draft(run, "octo/api#25", "--changelog")["text"]
+    assert ("api#8" in text, "first step" in text) == (True, False)
+
+
+def test_quotation_of_a_wrapped_line_ends_in_an_ellipsis(run, hub):
+    text = "- [ ] #8 — done when all\n  copies are gone\n- [ ] Paint the\n  fence\n- [ ] Mow the lawn.\n  It is long."
+    hub.act(acts.OpenIssue("anna", API, "Release", text, 25))
+    summary = draft(run, "octo/api#25", "--summary")["text"]
+    comparison = draft(run, "octo/api#25")["text"]
+    for quotation in ("done when all …”", "“Paint the …”", "“Mow the lawn.”"):
+        assert quotation in summary
+        assert quotation in comparison
+
+
+def test_items_are_counted_once(run, hub):
+    hub.act(acts.OpenIssue("anna", API, "Garden", "- [ ] Paint the fence", 25))
+    reply = draft(run, "octo/api#25")
+    assert "Searched by words and date, but no code." in reply["text"]
+    assert " of octo/api" in reply["message"]
 
 
 def test_public_plan_is_not_compared_with_a_private_repository(run, hub):

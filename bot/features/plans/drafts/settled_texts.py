@@ -15,6 +15,7 @@ from bot.features.plans.drafts.table import (
 )
 from bot.features.plans.drafts.texts import TEXTS
 from bot.features.plans.drafts.writers.comparison import load_comparison
+from bot.features.plans.drafts.writers.reports import explain_empty_report
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.batches import BATCH_ISSUES
@@ -34,6 +35,8 @@ def _render_draft_settled(message: DraftSettled, audience: Audience) -> str:
     is_empty_split = message.ending is DraftEndReason.EMPTY and message.purpose is DraftPurpose.SPLIT
     if is_empty_split and (still_open := _describe_open_batch(message.item, audience)):
         return still_open
+    if message.ending is DraftEndReason.EMPTY and message.purpose is DraftPurpose.CHANGELOG:
+        return explain_empty_report(message.item, message.purpose, audience, audience.language)
     changes = texts.changes(
         is_edited=message.item in message.changed,
         changed=_render_visible_names([item for item in message.changed if item != message.item], audience),

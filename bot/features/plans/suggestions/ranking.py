@@ -83,11 +83,17 @@ class PlanMatch:
 class PlanRanking:
     """Compares items with the open plans that ``audience`` sees. With a ``cache``, only changed texts are read.
 
-    A lower ``min_resemblance`` finds more of a plan's work, and far more that is not.
+    A lower ``min_resemblance`` finds more of a plan's work, and far more that is not. An ``extra_plan`` is
+    compared like an open plan, even if it is closed or no master issue.
     """
 
     def __init__(
-        self, audience: Audience, cache: TermCache | None = None, *, min_resemblance: float = MIN_RESEMBLANCE
+        self,
+        audience: Audience,
+        cache: TermCache | None = None,
+        *,
+        min_resemblance: float = MIN_RESEMBLANCE,
+        extra_plan: IssueId | None = None,
     ) -> None:
         state = audience.state
         self._min_resemblance = min_resemblance
@@ -100,6 +106,8 @@ class PlanRanking:
         )
         self._cache = cache or TermCache()
         self._open_plans = frozenset(filter(self._work.is_open, self._work.masters))
+        if extra_plan is not None:
+            self._open_plans |= {extra_plan}
         self._cache.update(state, self._repos if self._open_plans else frozenset(), audience.words)
         self._item_count = self._cache.count_items(self._repos) + ASSUMED_OTHER_ITEMS
         self._refused_pairs = RefusedPairs(state)

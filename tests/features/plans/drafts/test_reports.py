@@ -4,6 +4,7 @@ import re
 
 import pytest
 
+from bot.basics.vocabulary import DAY
 from bot.lab.sandbox import acts
 from bot.text.skills import build_assignee_and_label_marks
 from bot.work.endings import is_dropped
@@ -95,3 +96,14 @@ def test_report_has_the_work_of_coordinated_plans_at_any_depth_and_each_item_onc
     assert (
         section.count("A logo") == section.count("“Invoices”") == section.count("the press") == (purpose == "summary")
     )
+
+
+@pytest.mark.parametrize(("language", "words"), [("en", "The latest is from 20"), ("fr", "Le plus récent date du 20")])
+def test_empty_changelog_says_when_the_last_work_was_finished(language: str, words: str) -> None:
+    harness = start_with_linked_plans(language=language, propose_updates=False)
+    close(harness, open_part_issue(harness, "A logo", HERE))
+    harness.wait(3 * DAY)
+
+    say(harness, "/ecos docs --changelog --since 1d")
+
+    assert words in harness.list_reply_texts(HERE)[-1]

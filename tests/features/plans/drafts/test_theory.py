@@ -314,3 +314,10 @@ def test_no_fold_hides_a_single_row_and_views_without_folds_show_one_list(langua
     print_markdown(text)
     assert re.search(rf"( • .*\n){{{count}}}", capsys.readouterr().out)
     assert "<summary>" in text
+
+
+@pytest.mark.parametrize(("language", "count"), [(Language.ENGLISH, "1,261"), (Language.FRENCH, "1 261")])
+def test_count_of_searched_items_has_a_thousands_separator(language, count):
+    made = replace(brief("Gap", language=language), search=WorkSearch(1261, 1, (), ()))
+
+    assert count in shown(made).replace("\xa0", " ")

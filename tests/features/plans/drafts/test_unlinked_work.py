@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.vocabulary import HOUR, IssueRef, RepoName
+from bot.basics.vocabulary import DAY, HOUR, IssueRef, RepoName
 from bot.crews.prompt_data import render_data_block
 from bot.features.plans.drafts.writers import theory_runner
 from bot.features.plans.suggestions import candidate_authors
@@ -267,3 +267,36 @@ def test_model_writes_in_the_plans_language_unless_one_is_set(policy, language):
     ask_for_draft(harness)
 
     assert f'"language":"{language}"' in render_data_block(harness.jobs[-1].brief)
+
+
+def list_offered_items(proposal):
+    return [row.split()[4] for row in strip_markup(proposal).splitlines() if row.startswith("- [ ] 🔗")]
+
+
+def test_without_a_model_an_item_is_offered_only_with_evidence():
+    harness = start_with_unlinked_work(has_model=False)
+    harness.wait(30 * DAY)
+    by_chance = harness.create_issue("tom", "WAZAA", "Rotate the keys", "They store a logo, and mail the staff.")
+    off_topic = harness.create_issue("tom", "WAZAA", "Log in by a token", "It is in the store, and comes by mail.")
+    on_topic = harness.create_issue("tom", "WAZAA", "Crash in the backup job when old gift cards expire at midnight")
+    say(harness, f"Compare {off_topic} and {on_topic}.")
+
+    offered = list_offered_items(ask_for_draft(harness))
+
+    assert {by_chance, off_topic} < set(list_candidates(harness))
+    assert offered == [PULL, ISSUE, on_topic]
+
+
+def test_without_a_model_a_closed_plan_is_offered_what_matches_it():
+    harness = start_with_unlinked_work(has_model=False)
+    harness.edit_body("anna", PLAN, "We send invoices by mail as PDF.")
+    harness.act(acts.CloseIssue("anna", WAZAA, 29))
+
+    assert list_offered_items(ask_for_draft(harness.run_until_idle())) == [PULL]
+
+
+def test_without_a_model_linked_work_is_not_offered_too():
+    harness = start_with_unlinked_work(has_model=False)
+    by_title = open_pull(harness, "anna", "WAZAA", "Send late invoices by post (#29)", merged=True)
+
+    assert strip_markup(ask_for_draft(harness)).count(by_title) == 1

@@ -27,6 +27,8 @@ from bot.state.repo_settings import is_language_set
 from bot.text.entries import OutlineEntry, OutlineEntryKind, WhereCountsAsWork
 from bot.text.hidden_markup.removal import strip_hidden_markup
 from bot.text.item_names import find_item_names
+from bot.text.markdown.lists import find_wrapped_lines
+from bot.text.markdown.reader import parse_markdown
 from bot.text.mentions import ItemMention
 from bot.text.passage_places import PassagePlace, find_place, list_passage_places
 from bot.text.passages import PlanPassage
@@ -132,6 +134,7 @@ def build_brief(
         )
         for work, fact_id in fact_ids.items()
     )
+    candidate_ids = {work: fact_ids[work] for work in candidates if fact_ids.get(work) in unlinked_ids}
     search = (
         None
         if found is None
@@ -140,7 +143,9 @@ def build_brief(
             repository_count=found.repository_count,
             refused_count=found.refused_count,
             lacks_search_words=found.lacks_search_words,
-            candidates=tuple(fact_ids[work] for work in candidates if fact_ids.get(work) in unlinked_ids),
+            candidates=tuple(candidate_ids.values()),
+            suggested=tuple(fact_id for work, fact_id in candidate_ids.items() if work in found.suggested),
+            mentioned=tuple(fact_id for work, fact_id in candidate_ids.items() if work in found.mentioned),
             added=tuple(fact_ids[work] for work in added if fact_ids[work] in unlinked_ids),
         )
     )
@@ -267,6 +272,7 @@ class _PlanFactReader:
         self._audience = audience
         description = _read_description(plan, audience)
         self._items_by_line = _map_lines_to_items(plan, description, audience)
+        self._wrapped_starts = find_wrapped_lines(parse_markdown(description).lines, description)
         is_comparison = purpose is DraftPurpose.LINK_THEORY
         self._confirmed_work = _list_confirmed_work(plan, description, audience) if is_comparison else []
 
@@ -289,6 +295,7 @@ class _PlanFactReader:
             fact,
             kind=_FACT_KIND_BY_ENTRY_KIND[entry.kind],
             ticked=entry.ticked,
+            is_wrapped=entry.start in self._wrapped_starts,
             refers=refers,
             cites=tuple(work_id for work_id in cited_ids if work_id not in refers),
             names_other_work=(

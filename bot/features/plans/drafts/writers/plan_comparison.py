@@ -79,7 +79,10 @@ def render_comparison_section(
     omitted_count = len(news) + len(all_link_rows) - sum(map(len, (*rows_by_status.values(), link_rows)))
 
     title = f"## {say.dated_title(day=day) if day else say.theory_title()}"
-    search_note = _describe_search(brief, say) if PlanItemStatus.MISSING in rows_by_status else ""
+    search_note = ""
+    if PlanItemStatus.MISSING in rows_by_status:
+        # Without a bot, the terminal says below the draft how many items it has read.
+        search_note = _describe_search(brief, say) if can_be_approved else say.searched_without_count()
     if not can_be_approved:
         link_heading = say.likely_work_heading()
     elif finished.engine is DraftAuthorKind.TEMPLATE:
@@ -155,7 +158,9 @@ def _describe_search(brief: Brief, say: TemplateMacros) -> Markdown:
     if brief.search is None:
         return say.not_searched()
     search = brief.search
-    return say.searched(items=search.item_count, repositories=search.repository_count, refused=search.refused_count)
+    return say.searched(
+        items=f"{search.item_count:,}", repositories=search.repository_count, refused=search.refused_count
+    )
 
 
 def _render_small_print(brief: Brief, item_results: Sequence[Found], finished: Finished) -> str:

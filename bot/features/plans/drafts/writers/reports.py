@@ -57,6 +57,8 @@ class WorkReport:
         self._has_inferred_marker = False
         self._omitted_count = 0
         self._quoted_entries: set[str] = set()
+        self._quoted_words: dict[str, str] = {}
+        """For the words of each entry of the plan, those by which it is quoted."""
         self._counted_work = find_counted_work(draft.item, audience.work)
         plans = (draft.item, *self._counted_work)
         self._model_links = {link.item for plan in plans for link in list_model_links(plan, audience.work)}
@@ -101,6 +103,7 @@ class WorkReport:
         """
         paired = set(finished.pairs)
         self._engine = finished.engine
+        self._quoted_words = {line.words: line.quoted_words for line in brief.theory}
         has_sentences = bool(finished.summary) and self._draft.purpose in PURPOSES_WITH_SENTENCES
         if has_sentences:
             self._language = brief.sentence_language
@@ -186,15 +189,18 @@ class WorkReport:
             if not isinstance(key, TheoryFact):
                 yield self._render_work_row(first)
             elif not others:
-                yield self._render_work_row(
-                    first, self._render_inferred_marker(first, key), self._quote_entry(key.words)
-                )
+                entry = self._quote_entry(key.quoted_words) if self._is_worth_quoting(key) else ""
+                yield self._render_work_row(first, self._render_inferred_marker(first, key), entry)
             else:
-                head = self._say.for_entry(entry=self._quote_entry(key.words))
+                head = self._say.for_entry(entry=self._quote_entry(key.quoted_words))
                 yield f"- {head}\n  {self._render_work_row(first, self._render_inferred_marker(first, key))}"
                 yield from (
                     f"  {self._render_work_row(other, self._render_inferred_marker(other, key))}" for other in others
                 )
+
+    def _is_worth_quoting(self, entry: TheoryFact) -> bool:
+        """Return whether the row of the only item of ``entry`` quotes that entry."""
+        return True
 
     def _render_work_row(self, item: IssueId, marker: str = "", entry: str = "") -> str:
         name = self._cite_item(item)
@@ -307,7 +313,7 @@ class UpdatesReport(WorkReport):
     def _render_statement_row(self, item: IssueId, statement: TheoryFact) -> str:
         state = self._audience.state.items[item].state
         row = self._say.statement(
-            words=_quote_text(statement.words),
+            words=_quote_text(statement.quoted_words),
             box={True: "ticked", False: "unticked", None: ""}[statement.ticked],
             work="" if item in self._links else self._cite_item(item),
             state=self._refine_state_name(item, state.value),
@@ -357,9 +363,8 @@ class SummaryReport(WorkReport):
             yield from self._render_titled_list(
                 name, [*self._render_work_rows(self._keep_briefed_items(items[:MAX_SHORT_LIST_ROWS]))], len(items)
             )
-        yield from self._render_titled_list(
-            "tasks", [f"- {_quote_text(task)}" for task in own.tasks[:MAX_SHORT_LIST_ROWS]], len(own.tasks)
-        )
+        tasks = [f"- {_quote_text(self._quoted_words.get(task, task))}" for task in own.tasks[:MAX_SHORT_LIST_ROWS]]
+        yield from self._render_titled_list("tasks", tasks, len(own.tasks))
         pulls = [*map(self._render_pull_row, self._keep_briefed_items(self._uncounted_pulls[:MAX_SHORT_LIST_ROWS]))]
         yield from self._render_titled_list("pulls", pulls, len(self._uncounted_pulls))
         masters = [*map(self._render_master_row, self._keep_briefed_items(self._masters))]
@@ -395,9 +400,24 @@ class ChangelogReport(WorkReport):
                 yield from self._render_work_rows(items)
             self._omitted_count = len(finished) - len(shown)
 
+    def _is_worth_quoting(self, entry: TheoryFact) -> bool:
+        # "#12 Send invoices" only repeats the title of its issue.
+        return len(entry.refers) != 1
+
     def _format_finish_day(self, item: IssueId) -> str:
         finished_at = self._audience.get_state_change_time(item)
         return format_day(finished_at) if finished_at else self._say.undated()
+
+
+def explain_empty_report(item: IssueId, purpose: DraftPurpose, audience: Audience, language: Language) -> Markdown:
+    """Say why a draft about ``item`` has nothing to propose."""
+    say = TEXTS[language]
+    if purpose is DraftPurpose.CHANGELOG:
+        work = audience.work
+        if finished := list_finished_work(find_counted_work(item, work), work, Instant(0)):
+            finished_at = audience.get_state_change_time(finished[0])
+            return say.nothing_finished_since(last_day=format_day(finished_at) if finished_at else "")
+    return say.nothing_to_report(purpose=purpose.value)
 
 
 def _quote_text(words: str) -> Markdown:

@@ -147,7 +147,7 @@ class ResultRenderer:
         Without a model, it has a checkbox for a person to tick.
         """
         self.titled_ids.add(work.id)
-        passage = _trust_as_markdown(_quote_without_names(line.words, (), ())) if line else ""
+        passage = _trust_as_markdown(_quote_without_names(line.quoted_words, (), ())) if line else ""
         entry = self.say.new_link(work=self._render_titled_work(work), relation=relation.value, passage=passage)
         box = "[ ] " if self.engine is DraftAuthorKind.TEMPLATE else ""
         return f"- {box}{NEW_LINK_MARK} {entry}"
@@ -155,7 +155,7 @@ class ResultRenderer:
     def render_likely_work(self, work: WorkFact, line: TheoryFact | None) -> str:
         """Render the entry for ``work`` in a draft that nobody can approve, and that so makes no link."""
         self.titled_ids.add(work.id)
-        passage = _trust_as_markdown(_quote_without_names(line.words, (), ())) if line else ""
+        passage = _trust_as_markdown(_quote_without_names(line.quoted_words, (), ())) if line else ""
         return f"- {self.say.likely_work(work=self._render_titled_work(work), passage=passage)}"
 
     def _render_titled_work(self, work: WorkFact) -> Markdown:
@@ -222,7 +222,7 @@ def quote_passage(item_result: Found) -> str:
     passage = item_result.item
     if passage is None:
         return ""
-    quotation = _quote_without_names(passage.words, item_result.works, passage.refers)
+    quotation = _quote_without_names(passage.quoted_words, item_result.works, passage.refers)
     return quote_as_code(passage.words) if quotation == _EMPTY_QUOTE and not item_result.works else quotation
 
 

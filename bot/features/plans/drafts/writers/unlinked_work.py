@@ -34,6 +34,10 @@ class UnlinkedWork:
     """The number of items that a person has unlinked from the plan, or rejected for it."""
     lacks_search_words: bool = False
     """Whether most items are in another language than the plan, and no model has written search words in theirs."""
+    suggested: frozenset[IssueId] = frozenset()
+    """The items that match the plan by the ranking of suggestions."""
+    mentioned: frozenset[IssueId] = frozenset()
+    """The items that the plan or its work mentions, or that mention them."""
 
 
 def search_unlinked_work(plan: IssueId, passages: Iterable[str], audience: Audience) -> UnlinkedWork:
@@ -45,7 +49,8 @@ def search_unlinked_work(plan: IssueId, passages: Iterable[str], audience: Audie
     state = audience.state
     cache = TermCache()
     searched = rank_items_for_plan(plan, passages, audience, cache)
-    matches = [match.item for match in PlanRanking(audience, cache).find_existing_work(plan)]
+    matches = [match.item for match in PlanRanking(audience, cache, extra_plan=plan).find_existing_work(plan)]
+    is_open_master = plan in audience.work.masters and audience.work.is_open(plan)
     tied_items = find_tied_items(plan, audience)
     refused_pairs = RefusedPairs(state)
     untied = [
@@ -55,7 +60,7 @@ def search_unlinked_work(plan: IssueId, passages: Iterable[str], audience: Audie
     mentioned_by_plan = set(_list_neighbours((plan,), audience))
     mentioned_by_work = set(_list_neighbours(_find_own_work(plan, audience), audience)) - mentioned_by_plan
     ranked = (
-        *(item for item in matches if item in allowed),
+        *(item for item in matches if is_open_master and item in allowed),
         *(item for item in allowed if item in mentioned_by_plan),
         *[item for item in allowed if item in mentioned_by_work][:MAX_MENTIONED_BY_WORK],
         *allowed,
@@ -65,6 +70,8 @@ def search_unlinked_work(plan: IssueId, passages: Iterable[str], audience: Audie
         item_count=len(searched),
         repository_count=len({plan.repo, *(item.repo for item in searched)}),
         refused_count=len(untied) - len(allowed),
+        suggested=frozenset(matches),
+        mentioned=frozenset(mentioned_by_plan | mentioned_by_work),
     )
 
 
