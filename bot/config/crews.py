@@ -48,6 +48,7 @@ MIN_CONTEXT_TOKENS = 2_048
 """The smallest context that a model may have. It has room for the instructions, one pair and an answer."""
 _MAX_TOKENS = 100_000_000
 _KEY_ASSIGNMENT_PREFIX = re.compile(r"(?:export )?\w+_API_KEY=")
+_USUAL_VARIABLE_NAME = re.compile(r"[A-Z]{1,15}(?:_[A-Z0-9]{1,12})*")
 _MILLION = 1_000_000
 _MAX_BUDGET_NUMBER = 10**12
 """The largest number that a budget may contain."""
@@ -88,6 +89,8 @@ def read_crew_settings(variables: Mapping[str, str], environment: Mapping[str, s
         errors.add("ECOS_LLM_RECORD and ECOS_LLM_REPLAY are both set: keep one")
     errors.raise_if_any()
     model = replace(model, timeout=Duration(1000 * timeout))
+    if model.key is None and (key_reference := environment.get(KEY_VARIABLE, "").strip()):
+        model = replace(model, missing_key_reason=_explain_missing_key(key_reference, model))
     resolve_model_route(model)
     # A slow model needs one setting, not three: the limits of a run that are not set grow with the timeout.
     slowdown = max(1, model.timeout / ModelSettings().timeout)
@@ -185,8 +188,12 @@ def _read_key_of_agent(address: str, environment: Mapping[str, str]) -> str | No
     return None if any(is_credential(name, key) for name in ("", *names)) else key
 
 
-def explain_missing_agent_key(reference: str, model: ModelSettings) -> str:
-    """Say why a ``reference`` such as ``agent:kilo`` gives ``model`` no key, and what to do."""
+def _explain_missing_key(reference: str, model: ModelSettings) -> str:
+    """Say why a ``reference`` such as ``GATEWAY_KEY`` or ``agent:kilo`` gives ``model`` no key, and what to do."""
+    if not reference.startswith(AGENT_KEY_PREFIX):
+        # The user may have written the key itself in place of its variable's name.
+        variable = f"the variable {reference}" if _USUAL_VARIABLE_NAME.fullmatch(reference) else "the variable"
+        return f"{variable} that {KEY_VARIABLE} names is unset or empty: set it, and start ecos again"
     return (
         f"the settings of {reference.removeprefix(AGENT_KEY_PREFIX)} have none for {model.url_without_credentials}: "
         "set the variable that they name and restart ecos, or run `ecos up --model 'ADDRESS NAME VARIABLE'`"

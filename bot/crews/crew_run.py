@@ -54,6 +54,8 @@ async def take_due_steps(
                 await job.book(client.spent)
             cause = client.failure or error
             fault = _classify_failure(cause, is_model_failure=client.failure is not None)
+            if fault is CrewFault.DENIED and model.missing_key_reason:
+                fault = CrewFault.NO_KEY
             step = find_next_step_name(done, job.brief)
             raise CrewRunFailed(fault, f"{step}: {_describe_cause(cause, fault, model)}") from None
 
@@ -67,6 +69,8 @@ def _classify_failure(cause: Exception, *, is_model_failure: bool) -> CrewFault:
 
 
 def _describe_cause(cause: Exception, fault: CrewFault, model: ModelSettings) -> str:
+    if fault is CrewFault.NO_KEY:
+        return model.missing_key_reason
     if isinstance(cause, CrewAIError) and fault in (CrewFault.UNREACHABLE, CrewFault.TIMEOUT):
         causes = [
             Cause(link["type"], link["module"], link["message"], link["certificate_code"]) for link in cause.causes

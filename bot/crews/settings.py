@@ -69,6 +69,8 @@ class ModelSettings:
     """The folder in which every answer is stored. Its files contain people's texts."""
     replay: str | None = None
     """The folder from which all answers are taken. Its files contain people's texts."""
+    missing_key_reason: str = ""
+    """Why there is no key although the settings name one. It is for the operator."""
 
     def get_max_answer_tokens(self, *, reasons: bool) -> int:
         """Return the maximum length of an answer in tokens.

@@ -88,6 +88,8 @@ class CrewFault(StrEnum):
     """One call to the model timed out. ``LATE`` is the timeout of the whole crew run."""
     UNREACHABLE = "unreachable"
     DENIED = "denied"
+    NO_KEY = "no-key"
+    """The server refused access, and the key that the settings name is not set."""
     NOT_FOUND = "not-found"
     NO_API = "no-api"
     """The server's response is not in the format of the provider's API."""

@@ -1,10 +1,13 @@
 """Tests that an API key or password that the provider echoes is never shown, stored or recorded."""
 
 import json
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
+from bot.config.crews import read_crew_settings
+from bot.config.variables import read_variables_with_defaults
 from bot.crews.llm.errors import CrewAIError
 from bot.crews.model_client import summarize_error
 from bot.crews.settings import SECRET_PLACEHOLDER, CrewSettings, ModelSettings
@@ -43,6 +46,19 @@ def test_api_key_is_redacted_from_provider_errors(asking: CrewHarness, provider:
     assert finished.fault is CrewFault.DENIED
     assert f"no access with {SECRET_PLACEHOLDER}" in str(finished.trouble)
     assert KEY not in str(finished.trouble)
+
+
+@pytest.mark.slow
+def test_refusal_names_the_key_variable_that_is_not_set(asking: CrewHarness, provider: Provider, monkeypatch) -> None:
+    variables = {"ECOS_LLM": "openai/fake", "ECOS_LLM_BASE_URL": provider.url, "ECOS_LLM_KEY_VARIABLE": "GATEWAY_KEY"}
+    model = read_crew_settings(read_variables_with_defaults(variables), variables).model
+    monkeypatch.setattr(asking.crew_pool, "_settings", replace(asking.crew_pool._settings, model=model))
+    provider.behaviour = quoting("none")
+
+    finished = asking.run(make_crew_job())
+
+    assert "the variable GATEWAY_KEY that ECOS_LLM_KEY_VARIABLE names is unset or empty" in str(finished.trouble)
+    assert finished.fault is CrewFault.NO_KEY
 
 
 @pytest.mark.parametrize("before", range(280, 300))

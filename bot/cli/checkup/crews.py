@@ -12,10 +12,8 @@ from bot.basics.vocabulary import Instant
 from bot.cli.checkup.diagnosis import Diagnosis, DiagnosisStatus, report_ok, report_skipped, report_warning
 from bot.cli.checkup.model_probe import probe_model
 from bot.config.crews import (
-    AGENT_KEY_PREFIX,
     KEY_FILE_VARIABLE,
     KEY_VARIABLE,
-    explain_missing_agent_key,
     get_provider_key_variable,
     read_crew_settings,
 )
@@ -60,7 +58,7 @@ def check_crews(environment: Mapping[str, str], state: State | None, now: Instan
     yield _name_draft_writer(crew_settings.model, variables, has_crewai=interpreter.status is DiagnosisStatus.OK)
     yield interpreter
     others_passed = all(diagnosis.status is DiagnosisStatus.OK for diagnosis in (interpreter, *budget))
-    yield from _check_model(crew_settings, variables[KEY_VARIABLE], left_today, may_ask=others_passed)
+    yield from _check_model(crew_settings, left_today, may_ask=others_passed)
     yield from budget
 
 
@@ -111,9 +109,7 @@ def _check_interpreter(settings: CrewSettings) -> Diagnosis:
     return report_ok(subject, f"{python} has CrewAI {version}, which is {supported_range}")
 
 
-def _check_model(
-    settings: CrewSettings, key_variable: str, left_today: ModelUsage, *, may_ask: bool
-) -> Iterator[Diagnosis]:
+def _check_model(settings: CrewSettings, left_today: ModelUsage, *, may_ask: bool) -> Iterator[Diagnosis]:
     """Yield the diagnoses on the model and its key. The model gets a test question only if ``may_ask`` is true."""
     model = settings.model
     subject = "crews, model"
@@ -124,7 +120,7 @@ def _check_model(
         yield report_ok(subject, f"not used: answers are replayed from {model.replay}")
         return
     name = model.name + (f" at {model.url_without_credentials}" if model.base_url else "")
-    key_diagnosis = _check_model_key(model, key_variable)
+    key_diagnosis = _check_model_key(model)
     if may_ask and key_diagnosis.status is not DiagnosisStatus.WARN:
         yield probe_model(settings, subject, name, left_today)
     else:
@@ -132,13 +128,13 @@ def _check_model(
     yield key_diagnosis
 
 
-def _check_model_key(model: ModelSettings, key_variable: str) -> Diagnosis:
+def _check_model_key(model: ModelSettings) -> Diagnosis:
     subject = "crews, key"
     variable = get_provider_key_variable(model.name)
     if model.key:
         return report_ok(subject, "set")
-    if key_variable.startswith(AGENT_KEY_PREFIX):
-        return report_warning(subject, f"not set, since {explain_missing_agent_key(key_variable, model)}")
+    if model.missing_key_reason:
+        return report_warning(subject, f"not set, since {model.missing_key_reason}")
     if not is_providers_own_address(model.name, model.base_url):
         advice = f"if this server needs a key, name its variable in {KEY_VARIABLE}"
         return report_skipped(subject, f"not set, since {variable} goes only to its provider; {advice}")

@@ -69,6 +69,8 @@ class CommandReply(Outcome, total=False):
     """The name of the draft that the command began."""
     text: str
     """The draft's text, as Markdown."""
+    warning: str
+    """Why the draft was made without the model or the agent. ``message`` begins with it too."""
     waiting: bool
     """True if the draft is not written yet."""
     review: dict[str, Any]
@@ -99,6 +101,7 @@ def show_reply(environment: Mapping[str, str], reply: CommandReply) -> None:
 
 
 def _show_written_draft(environment: Mapping[str, str], reply: CommandReply) -> None:
+    reply = show_warning(reply)
     name = reply["draft"]
     text = reply.get("text", "")
     if is_read_by_person() and can_summarize_proposal(text) and (plan := _name_plan_of_draft(environment, name)):
@@ -106,6 +109,14 @@ def _show_written_draft(environment: Mapping[str, str], reply: CommandReply) -> 
         show_proposal_summary(text, plan=plan, draft=name, closing=reply["message"].removesuffix(how_to_approve))
     else:
         show_draft(f"{text}\n\n{reply['message']}")
+
+
+def show_warning(reply: CommandReply) -> CommandReply:
+    """Print the reply's warning on standard error, where no pipe hides it, and return the reply without it."""
+    if not (warning := reply.get("warning")):
+        return reply
+    print_safe_text(f"Warning: {strip_github_markup(warning)}\n", err=True)
+    return {**reply, "message": reply["message"].removeprefix(warning).lstrip()}
 
 
 def _name_plan_of_draft(environment: Mapping[str, str], name: str) -> str | None:
@@ -194,6 +205,8 @@ def add_model_failure(
             paragraphs.append(f"This proposal was made without the {writer}, because {reason}.")
     if report.trouble:
         paragraphs.append(f"The error: {quote_as_code(report.trouble, len(report.trouble))}")
+    if paragraphs and reply.get("text") and not is_split:
+        reply = {**reply, "warning": "\n\n".join(paragraphs)}
     return {**reply, "message": "\n\n".join((*paragraphs, reply["message"]))}
 
 
@@ -207,6 +220,8 @@ def _add_install_command(remedy: str, reply: CommandReply) -> CommandReply:
         return {**reply, "text": reply["text"].replace(public_advice, remedy)}
     if public_advice in reply["message"]:
         return {**reply, "message": reply["message"].replace(public_advice, remedy)}
+    if reply.get("text"):
+        reply = {**reply, "warning": f"{remedy}."}
     return {**reply, "message": f"{remedy}.\n\n{reply['message']}"}
 
 

@@ -15,7 +15,7 @@ from bot.cli.output.formatting import print_safe_text, wants_json
 from bot.cli.output.markdown import is_stdout_terminal, show_sentences
 from bot.cli.output.summary import quote_command
 from bot.cli.output.times import format_output_time
-from bot.cli.plans.drafting import CommandReply, add_model_failure
+from bot.cli.plans.drafting import CommandReply, add_model_failure, show_warning
 from bot.cli.plans.proposal_table import show_draft
 from bot.cli.scan.running import ScanClient, add_rate_limit_wait
 from bot.cli.scan.screen import show_progress_bar
@@ -144,6 +144,7 @@ def _build_reply(draft: StandaloneDraft, unserved: UnservedCommand) -> CommandRe
 
 
 def _show_reply(reply: CommandReply) -> None:
+    reply = show_warning(reply)
     if reply["text"]:
         show_draft(reply["text"])
         print_safe_text("")

@@ -7,11 +7,9 @@ import httpx2
 
 from bot.basics.errors import Misconfigured
 from bot.config.crews import (
-    AGENT_KEY_PREFIX,
     KEY_FILE_VARIABLE,
     KEY_VARIABLE,
     READS_CODE_VARIABLE,
-    explain_missing_agent_key,
     read_crew_settings,
 )
 from bot.config.variables import is_in_practice, read_variables_with_defaults
@@ -87,11 +85,8 @@ async def find_model_fault(model: ModelSettings, environment: Mapping[str, str])
 
     It asks a gateway for its list of models, which costs nothing.
     """
-    variable = environment.get(KEY_VARIABLE, "").strip()
-    if variable.startswith(AGENT_KEY_PREFIX) and model.key is None:
-        return f"The model has no key, since {explain_missing_agent_key(variable, model)}."
-    if variable and model.key is None:
-        return "The variable with the model's key (see ECOS_LLM_KEY_VARIABLE) is empty: set it, and restart ecos."
+    if model.missing_key_reason:
+        return f"The model has no key, since {model.missing_key_reason}."
     if model.base_url is None or model.replay or resolve_model_route(model).provider != "openai":
         return None
     address = str(resolve_model_route(model).base_url).rstrip("/")

@@ -218,3 +218,11 @@ def test_doctor_warns_if_the_agent_has_no_key_for_the_saved_address(tmp_path):
         ECOS_LLM=MODEL, ECOS_LLM_BASE_URL="http://gw.test/v1", ECOS_LLM_KEY_VARIABLE="agent:kilo", HOME=str(tmp_path)
     )
     assert said["key"].startswith("warn not set, since the settings of kilo have none for http://gw.test/v1")
+
+
+@pytest.mark.parametrize(("variable", "is_shown"), [("GATEWAY_KEY", True), ("gsk_a1B2c3", False), ("A1" * 10, False)])
+def test_doctor_names_an_unset_key_variable_unless_that_may_be_the_key(variable, is_shown):
+    line = told(ECOS_LLM=MODEL, ECOS_LLM_BASE_URL="http://gw.test/v1", ECOS_LLM_KEY_VARIABLE=variable)["key"]
+    assert line.startswith("warn not set, since ")
+    assert "that ECOS_LLM_KEY_VARIABLE names is unset or empty" in line
+    assert (variable in line) == is_shown

@@ -44,8 +44,8 @@ def test_agent_writes_without_a_token_and_its_daily_limit_holds_across_commands(
     assert ANNA not in (tmp_path / "env").read_text("utf-8")
     assert {request.method for request in hub.requests} == {"GET"}
     assert BY_AGENT not in second.out
-    assert "scribe has reached its limit daily_attempts" in second.out
-    assert "ecos run status" not in second.out
+    assert "scribe has reached its limit daily_attempts" in second.err
+    assert "ecos run status" not in second.out + second.err
 
 
 @pytest.mark.slow

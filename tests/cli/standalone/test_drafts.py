@@ -2,6 +2,7 @@
 
 import json
 import tempfile
+from dataclasses import replace
 from pathlib import Path
 
 import click
@@ -15,7 +16,7 @@ from bot.cli.up import crewai
 from bot.crews.matching import WordMatcher
 from bot.crews.shell import CrewPool
 from bot.lab.sandbox import acts
-from bot.record.draft import ModelUsage
+from bot.record.draft import CrewFault, ModelUsage
 from bot.system.private_files import write_private_file
 from tests.cli.scan.conftest import expect_error_line
 from tests.cli.scan.hub import API, LIB, RATE_LIMIT_EXCEEDED, RITA, WEB, override_urls_containing
@@ -207,6 +208,22 @@ def test_saved_model_gets_the_budget_of_a_run(run, home, monkeypatch):
     assert "without a model" in reply["text"]
 
 
+def test_failed_model_is_a_warning_on_standard_error_and_exits_with_0(run, home, monkeypatch):
+    async def refuse_key(_, job, stepped):
+        return replace(await WordMatcher().run(job, stepped), fault=CrewFault.DENIED, trouble="401 wrong key")
+
+    assert "warning" not in draft(run)
+    monkeypatch.setattr(CrewPool, "run", refuse_key)
+    output = run("docs", "--link-theory", "--issue", PLAN, ECOS_LLM="ollama/small")
+    assert output.code == 0
+    assert "Warning: This proposal was made without the model, because the model's server refused" in output.err
+    assert "401 wrong key" in output.err
+    assert [words for words in ("refused access", "A language model would") if words in output.out] == []
+    reply = draft(run, ECOS_LLM="ollama/small")
+    assert "401 wrong key" in reply["warning"]
+    assert reply["message"].startswith(reply["warning"])
+
+
 @pytest.mark.parametrize("agrees", [True, False])
 def test_missing_crewai_is_offered_on_a_terminal(run, home, monkeypatch, agrees):
     installs = []
@@ -238,6 +255,7 @@ def test_token_does_not_go_to_a_server_that_only_a_file_names(run, hub):
         ("--summary --issue https://git.example/octo/api/issues/1", "not on github.com"),
         ("--summary --issue api#1", "OWNER/REPO#12"),
         ("--summary", "Name the plan with --issue"),
+        ("--link-theory --issue", "a shell takes that for a comment"),
         ("--changelog --since 2026/01/01 --issue octo/api#1", "YYYY-MM-DD"),
         ("--changelog --since=1/2 --issue octo/api#1", "YYYY-MM-DD"),
         ("--sumary --issue octo/api#1", "--summary"),

@@ -32,6 +32,7 @@ from tests.features.plans.drafts.updates_harness import (
     wait_for_proposals,
     wait_for_updates,
 )
+from tests.replica.virtual import draft_without_steps
 from tests.text.statements import find_links
 
 pytestmark = pytest.mark.slow
@@ -67,10 +68,19 @@ def test_model_gets_the_prose_and_the_visible_parts_of_linked_master_issues():
 
 
 def test_draft_without_a_model_says_what_one_would_add():
-    harness = start_with_document(ScriptedModel(raw_answer="?"))
+    harness = start_with_document(draft_without_steps)
     say(harness, DOCS)
 
     assert "A language model would also read the prose (3 passages)" in wait_for_proposals(harness)[-1]
+
+
+def test_draft_of_a_failed_model_does_not_advise_a_model():
+    harness = start_with_document(ScriptedModel(raw_answer="?"))
+    say(harness, DOCS)
+
+    proposal = wait_for_proposals(harness)[-1]
+    assert "Only headings and tasks were compared, and not the prose (3 passages)." in proposal
+    assert "A language model would" not in proposal
 
 
 def test_update_of_states_keeps_the_approved_sentences_and_asks_no_model():

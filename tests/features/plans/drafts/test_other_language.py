@@ -105,6 +105,7 @@ def test_draft_goes_on_without_search_words_and_says_what_it_may_have_missed():
     proposal = ask_for_draft(harness)
 
     assert MISSED in proposal
+    assert "/ecos docs" not in proposal, "the same text is printed without a bot"
     assert "Chaque facture part" in proposal
     assert list_candidates(harness)[0] != WORK
 

@@ -93,7 +93,7 @@ def render_comparison_section(
     last_paragraphs: list[str] = [say.more(count=omitted_count)] if omitted_count else []
     if known := [found.finding for found in item_results if found.is_known_to_readers]:
         last_paragraphs.append(say.agreeing_lines(count=len(known), done=known.count(PlanItemStatus.DONE)))
-    last_paragraphs += _describe_what_was_not_compared(brief, finished.engine, unjudged)
+    last_paragraphs += _describe_what_was_not_compared(brief, finished, unjudged)
     last_paragraphs.append(_render_small_print(brief, item_results, finished))
 
     other_words = count_words(title, search_note, *link_list[:1], *last_paragraphs)
@@ -174,7 +174,8 @@ def _render_small_print(brief: Brief, item_results: Sequence[Found], finished: F
     return f"<sub>{' '.join(sentences)}</sub>"
 
 
-def _describe_what_was_not_compared(brief: Brief, engine: DraftAuthorKind, unjudged: Collection[FactId]) -> list[str]:
+def _describe_what_was_not_compared(brief: Brief, finished: Finished, unjudged: Collection[FactId]) -> list[str]:
+    engine = finished.engine
     say = choose_texts(brief, engine)
     paragraphs: list[str] = []
     # Without a model, the signature says that work in other words is missed.
@@ -182,7 +183,9 @@ def _describe_what_was_not_compared(brief: Brief, engine: DraftAuthorKind, unjud
         paragraphs.append(say.other_language_not_searched())
     prose_count = sum(line.kind is PlanLineKind.PASSAGE for line in brief.theory)
     if engine is DraftAuthorKind.TEMPLATE and prose_count:
-        paragraphs.append(say.prose_needs_model(count=prose_count))
+        # After a fault, the user has named a model already.
+        describe_prose = say.prose_not_compared if finished.fault else say.prose_needs_model
+        paragraphs.append(describe_prose(count=prose_count))
     # Words compare no prose, parts or mentions, and work that a line names has its place.
     placed_ids = {work_id for line in brief.theory for work_id in line.refers}
     if engine is DraftAuthorKind.TEMPLATE:
