@@ -126,9 +126,7 @@ def test_draft_of_the_demo_theory_has_no_false_pair_and_says_what_a_model_would_
 
     draft = beside.run(require_match(r"ecos docs --link-theory .*", opening)).stdout
 
-    rows = re.findall(r"(?m)^- (.*)", draft)
-    assert 0 < sum(row.startswith("[ ] 🔗") for row in rows) <= 20, "the candidates that a person may tick"
-    assert [row for row in rows if not row.startswith("[ ] 🔗")] == [
+    assert re.findall(r"(?m)^- (.*)", draft) == [
         "“Consensus under 1 s with five agents” is not ticked, but Benchmarks#2 is closed.",
         "“Resolve conflicts in under 2 s on average”",
         "Consensus#9 (“A waking laptop forces a new election”) is still open.",
