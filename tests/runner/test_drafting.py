@@ -181,6 +181,7 @@ async def test_draft_without_a_runner_says_how_to_start_one(drafter, short_wait)
     assert "run `ecos up`, or `ecos docs` with `--agent`" in await drafter.read_reply()
 
 
+@pytest.mark.guard
 async def test_runner_takes_no_draft_of_a_person_for_whom_it_does_not_work(tmp_path):
     async with open_drafter(tmp_path, AGREED) as drafter:
         drafter.lab.comment(PLAN, "/ecos docs --link-theory")

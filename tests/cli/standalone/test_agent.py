@@ -52,6 +52,7 @@ def test_agent_writes_without_a_token_and_its_daily_limit_holds_across_commands(
 @pytest.mark.parametrize(
     ("words", "consent", "is_by_agent"), [((), "yes", True), ((), "", False), (("--agent", "none"), "yes", False)]
 )
+@pytest.mark.guard
 def test_planner_writes_only_with_consent(draft, words, consent, is_by_agent):
     output = draft(*words, ECOS_PLANNER="scribe", ECOS_PLANNER_DRAFTS=consent)
 

@@ -40,6 +40,7 @@ def draft(run, issue=PLAN, kind="--link-theory", **variables):
     return reply | {"text": reply["text"].replace("\\#", "#")}
 
 
+@pytest.mark.guard
 def test_draft_only_reads_and_leaves_no_file(run, hub, tmp_path, monkeypatch):
     temporary = tmp_path / "temporary"
     temporary.mkdir()
@@ -77,6 +78,7 @@ def test_insider_is_a_candidate_and_an_outsider_is_not(run, variables):
     assert ("hides people's rights" in reply["message"]) == bool(variables)
 
 
+@pytest.mark.guard
 def test_author_of_the_plan_is_an_insider_but_not_for_an_agent(run, hub, monkeypatch):
     hub.act(acts.OpenIssue("otto", API, "Invoices", PLAN_TEXT, 25))
     assert "api#22" in draft(run, "octo/api#25", GH_TOKEN=RITA)["text"]
@@ -139,6 +141,7 @@ def test_items_are_counted_once(run, hub):
     assert " of octo/api" in reply["message"]
 
 
+@pytest.mark.guard
 def test_public_plan_is_not_compared_with_a_private_repository(run, hub):
     hub.act(acts.OpenIssue("solo", RepoName("solo", "secret"), "Export invoices as spreadsheets", number=30))
     text = "- [ ] Export invoices as spreadsheets in solo/secret"
@@ -182,6 +185,7 @@ def test_calls_to_a_model_count_against_the_day_of_later_commands(run, home, mon
     assert allowed_calls == [3, 1, 0]
 
 
+@pytest.mark.guard
 def test_model_is_not_asked_if_its_use_cannot_be_counted(run, home, monkeypatch):
     monkeypatch.setattr(standalone_command, "CrewPool", lambda _: WordMatcher())
     home.write_text("no folder")
@@ -190,6 +194,7 @@ def test_model_is_not_asked_if_its_use_cannot_be_counted(run, home, monkeypatch)
     assert "XDG_STATE_HOME" in output.err
 
 
+@pytest.mark.guard
 def test_saved_model_gets_the_budget_of_a_run(run, home, monkeypatch):
     jobs = []
     run_crew = CrewPool.run
@@ -238,6 +243,7 @@ def test_missing_crewai_is_offered_on_a_terminal(run, home, monkeypatch, agrees)
     assert (output.code, len(installs), [*Path().iterdir()]) == (0, int(agrees), [])
 
 
+@pytest.mark.guard
 def test_token_does_not_go_to_a_server_that_only_a_file_names(run, hub):
     Path(".ecos").mkdir()
     write_private_file(Path(".ecos/ecos.env"), "ECOS_GITHUB_API_URL=https://git.example/api/v3\n")
