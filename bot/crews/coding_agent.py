@@ -6,7 +6,7 @@ from typing import Any, cast
 
 from bot.crews.crew_run import CrewRunFailed, take_due_steps
 from bot.crews.due_steps import build_crew_result, has_steps_left, select_resumable_steps
-from bot.crews.llm.server_habits import ServerHabits
+from bot.crews.llm.server_quirks import ServerQuirks
 from bot.crews.port import Finished, Job, Step
 from bot.crews.settings import DEFAULT_RUN_BUDGET, ModelSettings
 from bot.crews.split.due_steps import dump_prompt_json
@@ -41,7 +41,7 @@ async def run_coding_agent(job: Job, ask_agent: AskAgent, stepped: Callable[[Ste
         due_job = replace(job, done=tuple(done), allowance=DEFAULT_RUN_BUDGET)
         try:
             await take_due_steps(
-                due_job, _ASSUMED_MODEL, ServerHabits(), _AgentProcess(ask_agent).exchange, record_step
+                due_job, _ASSUMED_MODEL, ServerQuirks(), _AgentProcess(ask_agent).exchange, record_step
             )
         except CrewRunFailed as error:
             return build_crew_result(done, job.brief, str(error) or None, error.fault)

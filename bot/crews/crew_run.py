@@ -7,7 +7,7 @@ from bot.crews.agent_tasks import Exchange, TaskRunner
 from bot.crews.due_steps import find_next_step_name
 from bot.crews.llm.errors import CrewAIError, classify_model_error
 from bot.crews.llm.providers import resolve_model_route
-from bot.crews.llm.server_habits import ServerHabits
+from bot.crews.llm.server_quirks import ServerQuirks
 from bot.crews.matching_steps import run_matching_steps
 from bot.crews.model_client import ModelClient, is_guardrail_failure, summarize_error
 from bot.crews.port import Job, Step
@@ -30,7 +30,7 @@ class CrewRunFailed(Exception):
 
 
 async def take_due_steps(
-    job: Job, model: ModelSettings, habits: ServerHabits, exchange: Exchange, on_step: Callable[[Step], None]
+    job: Job, model: ModelSettings, quirks: ServerQuirks, exchange: Exchange, on_step: Callable[[Step], None]
 ) -> None:
     """Take the steps that are due after ``job.done``, and call ``on_step`` with each. Raises :class:`CrewRunFailed`."""
     done = list(job.done)
@@ -40,7 +40,7 @@ async def take_due_steps(
         on_step(step)
 
     async with run_awake_clock() as clock:
-        client = ModelClient(model, RunBudget(job.allowance, model.price), clock, asyncio.sleep, job.book, habits)
+        client = ModelClient(model, RunBudget(job.allowance, model.price), clock, asyncio.sleep, job.book, quirks)
         if not resolve_model_route(model).is_openai_compatible:
             client.streaming = StreamingMode.OFF
         runner = TaskRunner(client, exchange)

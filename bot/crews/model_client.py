@@ -18,7 +18,7 @@ from bot.crews.llm.answer_parsing import strip_reasoning
 from bot.crews.llm.errors import CrewAIError, ModelCallFailed, PromptTooLong, ProviderBusy, RefusedPart
 from bot.crews.llm.prompt_size import is_prompt_cut
 from bot.crews.llm.providers import resolve_model_route
-from bot.crews.llm.server_habits import ChatMessage, Reasoning, ServerHabits
+from bot.crews.llm.server_quirks import ChatMessage, Reasoning, ServerQuirks
 from bot.crews.run_budget import BudgetExhausted, RunBudget
 from bot.crews.settings import ModelSettings
 from bot.crews.tape import AnswerTape, ModelAnswer
@@ -111,7 +111,7 @@ class ModelClient:
     It is called before each call to the model, and again while the call lasts, with ``spent`` plus the most
     that this call can cost.
     """
-    shared_habits: ServerHabits = field(default_factory=ServerHabits)
+    shared_quirks: ServerQuirks = field(default_factory=ServerQuirks)
     """What is known for certain about the server. It gets this run's guesses once the server has answered."""
     spent: ModelUsage = ModelUsage()
     """What has been spent since the last call of :meth:`take_step_cost`."""
@@ -127,8 +127,8 @@ class ModelClient:
     """The size of the model's context in tokens. It is the setting, or less once the server has refused a prompt."""
     recent_cuts: list[PromptTooLong] = field(init=False, default_factory=list)
     """The errors for the prompts and answers that a full context has cut since the last complete answer."""
-    _habits: ServerHabits = field(init=False)
-    _has_new_habits: bool = field(init=False, default=False)
+    _quirks: ServerQuirks = field(init=False)
+    _has_new_quirks: bool = field(init=False, default=False)
     _most_tokens_read: int = field(init=False, default=0)
     _reasoning_by_iteration: dict[int, Reasoning] = field(init=False, default_factory=dict)
     """The reasoning behind the tool calls of each iteration. Some servers repeat the ids of calls."""
@@ -137,10 +137,10 @@ class ModelClient:
     _replay: AnswerTape | None = field(init=False)
 
     def __post_init__(self) -> None:
-        self._habits = replace(self.shared_habits)
+        self._quirks = replace(self.shared_quirks)
         if _REASONING_MODEL_NAME.fullmatch(self.model.name):
-            self._habits.is_reasoning_model = True
-        self.reasons = self._habits.is_reasoning_model
+            self._quirks.is_reasoning_model = True
+        self.reasons = self._quirks.is_reasoning_model
         self.context = self.model.context
         self._record = AnswerTape(Path(self.model.record)) if self.model.record else None
         self._replay = AnswerTape(Path(self.model.replay)) if self.model.replay else None
@@ -189,7 +189,7 @@ class ModelClient:
             request = self._build_request(question, prompt_tokens)
             outcome = await self._ask_once(request, question.prompt, call_model)
             if isinstance(outcome, ModelAnswer):
-                self._share_habits()
+                self._share_quirks()
                 outcome = replace(outcome, text=strip_reasoning(outcome.text))
                 error = self._detect_cut_prompt(request, outcome) or self._detect_cut_answer(request, outcome)
                 if error is None and (outcome.text or outcome.calls):
@@ -221,27 +221,27 @@ class ModelClient:
         )
 
     def _build_request(self, question: ModelQuestion, prompt_tokens: int) -> Request:
-        habits = self._habits
-        messages = habits.adapt_messages(question.messages, self._reasoning_by_iteration)
-        takes_temperature = "temperature" not in habits.refused_parameters and not self.reasons
+        quirks = self._quirks
+        messages = quirks.adapt_messages(question.messages, self._reasoning_by_iteration)
+        takes_temperature = "temperature" not in quirks.refused_parameters and not self.reasons
         return Request(
             question=ModelQuestion(messages, question.tools, question.schema if self._takes_schema else None),
             answer_tokens=self._fit_answer_tokens(prompt_tokens, reasons=self.reasons),
             timeout=self.budget.cap_time(self.model.get_max_silence_millis(reasons=self.reasons)).millis,
             temperature=0 if takes_temperature else None,
-            limit_parameter=habits.choose_limit_parameter(resolve_model_route(self.model).provider),
+            limit_parameter=quirks.choose_limit_parameter(resolve_model_route(self.model).provider),
             streaming=self.streaming,
         )
 
     def _fit_answer_tokens(self, prompt_tokens: int, *, reasons: bool) -> int:
         tokens = self.model.fit_answer_tokens(self.context - prompt_tokens, reasons=reasons)
-        return min(tokens, self._habits.max_answer_tokens or tokens)
+        return min(tokens, self._quirks.max_answer_tokens or tokens)
 
-    def _share_habits(self) -> None:
-        if self._has_new_habits:
-            self._has_new_habits = False
-            for habit in fields(ServerHabits):
-                setattr(self.shared_habits, habit.name, getattr(self._habits, habit.name))
+    def _share_quirks(self) -> None:
+        if self._has_new_quirks:
+            self._has_new_quirks = False
+            for quirk in fields(ServerQuirks):
+                setattr(self.shared_quirks, quirk.name, getattr(self._quirks, quirk.name))
 
     def _detect_cut_prompt(self, request: Request, answer: ModelAnswer) -> errors.PromptCutOff | None:
         """Return an error if the server has read only a part of the prompt, and lower the context to that part."""
@@ -268,7 +268,7 @@ class ModelClient:
                 + _CONTEXT_ADVICE
             )
         problem = f"the answer was cut off after {request.answer_tokens} tokens"
-        if request.answer_tokens == self._habits.max_answer_tokens:
+        if request.answer_tokens == self._quirks.max_answer_tokens:
             return errors.AnswerCutAtServerLimit(f"{problem}, the most that the server allows: use another model")
         if request.answer_tokens < self.model.get_max_answer_tokens(reasons=self.reasons):
             return errors.NoRoomForAnswer(f"{problem}, for which alone the model had room: {_CONTEXT_ADVICE}")
@@ -298,8 +298,8 @@ class ModelClient:
         elif _is_streaming_refusal(request, error):
             asks_usage = request.streaming is StreamingMode.WITH_USAGE
             self.streaming = StreamingMode.WITHOUT_USAGE if asks_usage else StreamingMode.OFF
-        elif any(self._learn_habit(request, refusal, error) for refusal in refusals):
-            self._has_new_habits = True
+        elif any(self._learn_quirk(request, refusal, error) for refusal in refusals):
+            self._has_new_quirks = True
         elif request.question.tools and _is_tool_refusal(request, refusals):
             self.takes_tools = False
             self.takes_earlier_tool_calls = not request.question.count_tool_iterations()
@@ -312,29 +312,29 @@ class ModelClient:
             return False
         return True
 
-    def _learn_habit(self, request: Request, refusal: RefusedPart, error: Exception) -> bool:
-        """Note the habit of the server that ``refusal`` shows, and return whether that changes ``request``."""
-        habits = self._habits
+    def _learn_quirk(self, request: Request, refusal: RefusedPart, error: Exception) -> bool:
+        """Note the quirk of the server that ``refusal`` shows, and return whether that changes ``request``."""
+        quirks = self._quirks
         limit_parameter = request.limit_parameter
         refuses_temperature = request.temperature is not None and errors.is_name_refused("temperature", error)
         has_tool_calls = request.question.count_tool_iterations() > 0
         match refusal:
             case RefusedPart.ANSWER_LIMIT if limit := errors.extract_answer_limit(error, request.answer_tokens):
-                habits.max_answer_tokens = limit
+                quirks.max_answer_tokens = limit
             case RefusedPart.PARAMETERS if limit_parameter and errors.is_name_refused(limit_parameter, error):
-                habits.refused_parameters |= {limit_parameter}
+                quirks.refused_parameters |= {limit_parameter}
                 if limit_parameter == "max_tokens":
-                    self.reasons = habits.is_reasoning_model = True
+                    self.reasons = quirks.is_reasoning_model = True
             case RefusedPart.PARAMETERS if refuses_temperature:
-                self.reasons = habits.is_reasoning_model = True
+                self.reasons = quirks.is_reasoning_model = True
             case RefusedPart.TEMPERATURE if refuses_temperature:
-                habits.refused_parameters |= {"temperature"}
-            case RefusedPart.REASONING if has_tool_calls and habits.reasoning_key != "reasoning_content":
+                quirks.refused_parameters |= {"temperature"}
+            case RefusedPart.REASONING if has_tool_calls and quirks.reasoning_key != "reasoning_content":
                 # The word "reasoning" may be the key, or only prose.
-                wants_content = habits.reasoning_key or errors.is_name_refused("reasoning_content", error)
-                habits.reasoning_key = "reasoning_content" if wants_content else "reasoning"
-            case RefusedPart.SYSTEM_ROLE if habits.takes_system_role:
-                habits.takes_system_role = False
+                wants_content = quirks.reasoning_key or errors.is_name_refused("reasoning_content", error)
+                quirks.reasoning_key = "reasoning_content" if wants_content else "reasoning"
+            case RefusedPart.SYSTEM_ROLE if quirks.takes_system_role:
+                quirks.takes_system_role = False
             case _:
                 return False
         return True

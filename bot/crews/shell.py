@@ -12,7 +12,7 @@ from functools import partial
 
 from bot.crews.crew_run import CrewRunFailed, take_due_steps
 from bot.crews.due_steps import build_crew_result, has_steps_left, select_resumable_steps
-from bot.crews.llm.server_habits import ServerHabits
+from bot.crews.llm.server_quirks import ServerQuirks
 from bot.crews.pipe import RunEnded, SupervisorConnection, SupervisorGone, SupervisorNotInstalled
 from bot.crews.port import Finished, Job, Step
 from bot.crews.settings import EXTRACTIVE, CrewSettings
@@ -28,7 +28,7 @@ class CrewPool:
 
     def __init__(self, crew_settings: CrewSettings) -> None:
         self._settings = crew_settings
-        self._habits = ServerHabits()
+        self._quirks = ServerQuirks()
         self._slots = asyncio.Semaphore(crew_settings.at_once)
         self._pipe: SupervisorConnection | None = None
         self._active_run_count = 0
@@ -140,7 +140,7 @@ class CrewPool:
         try:
             exchange = partial(pipe.exchange, run)
             await take_due_steps(
-                replace(job, done=tuple(done)), self._settings.model, self._habits, exchange, record_step
+                replace(job, done=tuple(done)), self._settings.model, self._quirks, exchange, record_step
             )
         finally:
             await asyncio.shield(asyncio.create_task(pipe.kill_run(run)))

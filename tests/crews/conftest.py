@@ -13,7 +13,7 @@ import pytest
 import uvloop
 
 from bot.basics.vocabulary import DAY, Duration
-from bot.crews.llm.server_habits import ServerHabits
+from bot.crews.llm.server_quirks import ServerQuirks
 from bot.crews.port import Finished, Job, Step
 from bot.crews.settings import CrewSettings, ModelSettings
 from bot.crews.shell import CrewPool
@@ -113,7 +113,7 @@ def _asking_home(
 @pytest.fixture
 def asking(_asking_home: CrewHarness) -> CrewHarness:
     """A crew harness whose model is the fake provider. It knows nothing of what earlier tests' servers refused."""
-    _asking_home.crew_pool._habits = ServerHabits()
+    _asking_home.crew_pool._quirks = ServerQuirks()
     return _asking_home
 
 

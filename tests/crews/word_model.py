@@ -11,7 +11,7 @@ from typing import Any, cast
 from bot.basics.vocabulary import FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
 from bot.crews.answers import Match, Matching, PairReview, Part, Review, parse_matched_pairs, serialize_answer
 from bot.crews.brief import Brief, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
-from bot.crews.llm.server_habits import ChatMessage
+from bot.crews.llm.server_quirks import ChatMessage
 from bot.crews.matching import match_by_similar_words
 from bot.crews.prompt_data import DATA_BLOCK_END, DATA_BLOCK_START
 from bot.crews.strict_json import MalformedJson

@@ -15,7 +15,7 @@ from bot.crews.llm.errors import (
     list_refused_parts,
 )
 from bot.crews.llm.prompt_size import is_prompt_cut
-from bot.crews.llm.server_habits import ServerHabits
+from bot.crews.llm.server_quirks import ServerQuirks
 from bot.crews.model_calls import build_call
 from bot.crews.model_client import ModelQuestion
 from bot.crews.run_budget import RunBudget
@@ -45,11 +45,11 @@ def change_reply(reply, change):
     return replace(reply, body=json.dumps(body).encode())
 
 
-def build_client(name="openai/x", habits=None, **settings):
+def build_client(name="openai/x", quirks=None, **settings):
     client = build_model_client(
         ModelSettings(name, **settings), RunBudget(AMPLE_ALLOWANCE, None), lambda: 0, lambda _: None
     )
-    return replace(client, shared_habits=habits or ServerHabits())
+    return replace(client, shared_quirks=quirks or ServerQuirks())
 
 
 @pytest.mark.parametrize(
@@ -109,17 +109,17 @@ def test_limit_that_is_too_high_for_the_server_is_lowered_to_the_one_that_it_nam
 
 
 def test_refusal_that_quotes_the_request_is_not_remembered_unless_the_server_then_answers():
-    habits = ServerHabits()
+    quirks = ServerQuirks()
 
     def answer(request):
         raise Refusal("No such model. You sent {'temperature': 0, 'messages': [{'role': 'system'}]}")
 
-    assert get_answer(build_client(habits=habits), QUESTION, answer) is None
-    assert habits == ServerHabits()
+    assert get_answer(build_client(quirks=quirks), QUESTION, answer) is None
+    assert quirks == ServerQuirks()
 
 
 def test_refused_system_role_is_found_although_the_error_also_quotes_the_temperature():
-    habits = ServerHabits()
+    quirks = ServerQuirks()
     question = ModelQuestion([*QUESTION.messages, {"role": "user", "content": "Now."}])
 
     def answer(request):
@@ -127,8 +127,8 @@ def test_refused_system_role_is_found_although_the_error_also_quotes_the_tempera
             raise Refusal("System role not supported. The plan says: measure the temperature")
         return ModelAnswer(request.question.messages[0]["content"])
 
-    assert get_answer(build_client(habits=habits), question, answer).text == "Be brief.\n\nPlan it.\n\nNow."
-    assert not habits.takes_system_role
+    assert get_answer(build_client(quirks=quirks), question, answer).text == "Be brief.\n\nPlan it.\n\nNow."
+    assert not quirks.takes_system_role
 
 
 @pytest.mark.parametrize(

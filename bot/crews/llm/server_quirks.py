@@ -20,7 +20,7 @@ class Reasoning:
 
 
 @dataclass(slots=True)
-class ServerHabits:
+class ServerQuirks:
     """What all crew runs of one process have learned about the server, so that only the first pays for a refusal."""
 
     refused_parameters: frozenset[str] = frozenset()
