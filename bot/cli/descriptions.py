@@ -145,7 +145,7 @@ DESCRIPTIONS = {
         --findings collects the findings of the issue's sessions.
 
         --agent lets the coding agent of the profile NAME write the draft, such as kilo. It needs no CrewAI and no
-        second model, and spends from the profile's limits. --agent none rules out all agents.
+        second model, and spends from the profile's limits. The NAME none rules out all agents.
 
         If no running bot serves the issue's repository, --link-theory, --summary and --changelog read GitHub with
         your token, print the draft, and write nothing. ITEM is then the issue's address, or 'OWNER/REPO#12'.

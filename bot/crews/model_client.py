@@ -271,7 +271,7 @@ class ModelClient:
         if request.answer_tokens == self._quirks.max_answer_tokens:
             return errors.AnswerCutAtServerLimit(f"{problem}, the most that the server allows: use another model")
         if request.answer_tokens < self.model.get_max_answer_tokens(reasons=self.reasons):
-            return errors.NoRoomForAnswer(f"{problem}, for which alone the model had room: {_CONTEXT_ADVICE}")
+            return errors.NoRoomForAnswer(f"{problem}, since the context had no more room: {_CONTEXT_ADVICE}")
         return errors.AnswerCutOff(f"{problem}: raise ECOS_LLM_ANSWER_TOKENS, or use another model")
 
     def _adapt_to_incomplete_answer(self, request: Request, answer: ModelAnswer, cut: ModelCallFailed | None) -> bool:

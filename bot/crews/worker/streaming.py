@@ -90,7 +90,7 @@ class StreamingClient(httpx.Client):
             elif line.strip() and not line.startswith(_OTHER_FIELDS):
                 plain_lines.append(line)
             if len(answer.text) + len(answer.reasoning) > _MAX_CHARACTERS_PER_TOKEN * self._call["answer_tokens"]:
-                # The server refuses or ignores the limit, for which alone the budget has paid.
+                # The server refuses or ignores the limit, and the budget covers no more than that.
                 answer.finish_reason = "length"
                 break
             if answer.is_closed:
