@@ -42,7 +42,7 @@ def check_agent_work(environment: Mapping[str, str], *, test_bases: bool) -> Ite
 def report_preflight_obstacle(obstacle: PreflightObstacle) -> Diagnosis:
     """Return an obstacle of the preflight as a diagnosis of ``ecos doctor``."""
     subject = "token" if obstacle.problem in _SCOPE_PROBLEMS else "agents"
-    if obstacle.has_nothing_to_run:
+    if obstacle.has_nothing_to_run or obstacle.problem is Problem.NOT_ADOPTED:
         return report_ok(subject, describe_obstacle(obstacle))
     make_diagnosis = report_wrong if obstacle.problem is Problem.NO_REPO_SCOPE else report_warning
     return make_diagnosis(subject, describe_obstacle(obstacle))

@@ -11,7 +11,7 @@ from bot.basics.vocabulary import Index, Instant, IssueId, ItemState
 from bot.record.snapshots import Actor
 from bot.state.check_judge import UnstartedChecks
 from bot.state.feature_tables.joint_runs import has_state, list_needed_pulls
-from bot.state.feature_tables.merges import MERGE_REQUESTS
+from bot.state.feature_tables.merges import MERGE_REQUESTS, is_awaiting_merge
 from bot.state.feature_tables.pull_tests import list_stand_ins
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -87,6 +87,12 @@ OWN_MERGES = FeatureTable("own-merges", IssueId, OwnMerge)
 """The merge of each pull request that ecos has merged. It outlasts the request."""
 LANDINGS = FeatureTable("landings", IssueId, Landing, whole=True)
 """The landing of each pull request that was merged during a request, or that an open one was built on."""
+
+
+def is_merged_on_request(pull: IssueId, state: State) -> bool:
+    """Return whether a person has asked ecos for the merge of ``pull``, which is merged."""
+    # The webhook of a merge can come before GitHub's answer to it.
+    return pull in OWN_MERGES.of(state) or is_awaiting_merge(pull, state)
 
 
 def get_branch_health(merged: IssueId, state: State) -> BranchHealth:

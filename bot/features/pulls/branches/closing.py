@@ -3,6 +3,8 @@
 One kind are issues that the description closes with words which GitHub does not recognise, in repositories
 where ``close_issues`` is on, or with any words if the pull request went into another base than the default branch.
 The other kind are issues whose holder named the pull request in ``done``, or that have joined the pull request.
+
+Only the first kind needs the adoption, and only if the merge did not go through ecos. All else completes a request.
 """
 
 from collections.abc import Iterator
@@ -26,11 +28,13 @@ from bot.record.link import Link
 from bot.record.message import Message
 from bot.record.snapshots import Actor
 from bot.state import table
+from bot.state.feature_tables.adoption import is_stopped_by_operator
 from bot.state.feature_tables.agents import is_unregistered_bot
 from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, is_merge_unread
 from bot.state.feature_tables.branches import BRANCHES, find_base, has_only_side_branches
 from bot.state.feature_tables.claims import is_declared_by_done, list_issues_closed_by
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, has_state, list_pull_members
+from bot.state.feature_tables.landings import is_merged_on_request
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.feature_tables.silence import get_silence_end
@@ -81,13 +85,16 @@ def close_issues_after_merge(inbound: Inbound, situation: Situation, changes: De
     if is_imported(inbound):
         return
     state = changes.after
-    pull_by_issue = dict(_list_closings_from_done(changes)) | dict(_list_closings_from_joint_runs(changes))
-    pull_by_issue |= dict(_list_closings_from_description(inbound, situation, state))
+    promised = dict(_list_closings_from_done(changes)) | dict(_list_closings_from_joint_runs(changes))
+    pull_by_issue = promised | dict(_list_closings_from_description(inbound, situation, state))
     for issue, pull in pull_by_issue.items():
         if is_work_removed(issue, pull, state):
             continue
         merged_at = state.in_state_since.get(pull, situation.now)
-        if not _is_open_since_merge(issue, merged_at, state) or not adoption.is_adopted(issue.repo, state):
+        if not _is_open_since_merge(issue, merged_at, state):
+            continue
+        is_promise_valid = issue in promised and not is_stopped_by_operator(issue.repo, state)
+        if not (is_promise_valid or is_merged_on_request(pull, state) or adoption.is_adopted(issue.repo, state)):
             continue
         yield CloseMerged(issue, merged_at)
         is_told_by_github = is_closed_by_github(pull, issue, state) and not _is_merge_into_other_base(inbound, state)

@@ -25,6 +25,7 @@ from tests.features.agents.runs.joint_harness import API, WEB, JointHarness, get
 from tests.features.agents.runs.run_harness import WAZAA
 from tests.features.oversight.awareness.needs_harness import find_turn, read_needs, view
 from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY, build_store
+from tests.features.pulls.merging.merging_harness import wait_for_merge_call
 from tests.replica.harness import parse_issue_name
 
 pytestmark = pytest.mark.slow
@@ -475,6 +476,21 @@ def test_issue_is_not_reopened_where_ecos_is_no_longer_adopted():
     morning.act_and_settle(acts.MergePull, "anna", PULL)
     assert morning.list_removed() == [morning.index]
     assert not morning.is_open(morning.index)
+
+
+def test_issue_that_a_merge_through_ecos_closed_without_its_work_is_reopened_without_an_adoption():
+    morning = Morning(policy=replace(MERGE_ENABLED_POLICY, adopted=()))
+    morning.push({"more": "1"}, f"Fixes #{morning.get_item_id(morning.index).number}")
+    morning.revert()
+    morning.edit_body("anna", PULL, morning.body)
+    morning.settle()
+    listed = morning.ask(ListMerge(morning.plan))
+    morning.ask(RequestMerge(morning.plan, tuple(ShownPull(row.item, row.head, row.base) for row in listed.pulls)))
+    wait_for_merge_call(morning)
+    # Without git, the simulator does not read the messages of commits.
+    morning.act_and_settle(acts.CloseIssue, "anna", morning.index)
+    assert "I am reopening" in "".join(morning.list_reply_texts(morning.index))
+    assert morning.is_open(morning.index)
 
 
 def test_merge_into_a_side_branch_closes_no_issue():

@@ -18,6 +18,7 @@ from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.record.policy import BaseBranch, MergeMethod, MergeMethods, Policy
 from bot.record.snapshots import Branches, hash_branch_name
+from bot.runner_api.agent_tools import Claim, Done
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.merge_tests import MergedFiles, MergeTest, MergeTestOutcome, MissedBase
 from bot.state.feature_tables.merges import LibraryPin, MergeTestPlan
@@ -103,8 +104,9 @@ def test_result_counts_only_on_the_branch_that_the_librarys_pull_request_goes_in
     assert [commit for commit in (TIP, NEW) if counts(commit)] == [tested_on]
 
 
-def start_with_library_for_develop(into="develop"):
-    desk = MergeHarness(policy=build_test_policy(merge=True, base_branches={str(LIBRARY): "develop"}))
+def start_with_library_for_develop(into="develop", *, polls=False, **keys):
+    policy = build_test_policy(merge=True, base_branches={str(LIBRARY): "develop"}, **keys)
+    desk = MergeHarness(policy=policy, polls=polls)
     desk.act(acts.OpenPull("anna", LIBRARY, "Begin", "", 899, {"next": "1"}, head="develop"))
     desk.act(acts.CloseIssue("anna", LIBRARY, 899))
     desk.do(acts.EditIssue, FIRST, base=into)
@@ -128,6 +130,48 @@ def test_plan_merges_through_a_library_that_has_another_base(is_by_comment):
 
     assert desk.list_merged() == list(PULLS)
     assert not desk.world.store.issues[desk.get_item_id(desk.issues[0])].open
+
+
+def is_first_issue_open(desk):
+    return desk.world.store.issues[desk.get_item_id(desk.issues[0])].open
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("polls", [False, True], ids=["webhooks", "polling"])
+def test_merge_through_ecos_closes_its_issue_without_an_adoption(polls):
+    desk = start_with_library_for_develop(polls=polls, adopted=[])
+    desk.merge()
+    assert desk.list_merged() == list(PULLS)
+    assert not is_first_issue_open(desk)
+
+
+@pytest.mark.slow
+@pytest.mark.guard
+def test_merge_by_hand_without_an_adoption_closes_no_issue_for_its_description():
+    desk = start_with_library_for_develop(adopted=[])
+    desk.do(acts.MergePull, FIRST)
+    desk.settle()
+    assert is_first_issue_open(desk)
+
+
+@pytest.mark.slow
+@pytest.mark.guard
+@pytest.mark.parametrize("has_left", [False, True])
+def test_merge_by_hand_without_an_adoption_closes_an_issue_that_was_reported_done_unless_ecos_has_left(has_left):
+    desk = start_with_library_for_develop(adopted=["gerivdb"] if has_left else [])
+    chore = desk.create_issue("anna", "DevTools", "A chore")
+    desk.settle()
+    token = desk.ask(Claim(chore))["token"]
+    desk.act(acts.OpenPull("anna", LIBRARY, "Do the chore", "", 950, {"chore": "1"}, base="develop"))
+    desk.settle()
+    desk.ask(Done(chore, token, pull_request="DevTools#950"))
+    if has_left:
+        desk.run_terminal_command("adopt", "--stop")
+
+    desk.do(acts.MergePull, "DevTools#950")
+    desk.settle()
+
+    assert desk.is_open(chore) is has_left
 
 
 @pytest.mark.slow

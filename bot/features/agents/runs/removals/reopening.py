@@ -21,6 +21,7 @@ from bot.record.message import Message
 from bot.state.feature_tables.branch_inspections import get_branch_inspection
 from bot.state.feature_tables.claims import CLOSED_BY_MERGE_WINDOW, find_merged_closing_pull
 from bot.state.feature_tables.joint_runs import has_state
+from bot.state.feature_tables.landings import is_merged_on_request
 from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.model import State
@@ -53,11 +54,10 @@ def get_merge_time(pull: IssueId, state: State) -> Instant:
 
 
 def is_reopening_due(issue: IssueId, state: State) -> bool:
-    return (
-        _is_closed_without_work(issue, state)
-        and not REMOVED_WORK.of(state)[issue].was_reopened
-        and is_adopted(issue.repo, state)
-    )
+    if not _is_closed_without_work(issue, state):
+        return False
+    removed = REMOVED_WORK.of(state)[issue]
+    return not removed.was_reopened and (is_merged_on_request(removed.pull, state) or is_adopted(issue.repo, state))
 
 
 def _is_closed_without_work(issue: IssueId, state: State) -> bool:
