@@ -66,6 +66,19 @@ _TITLE_BY_GIT = compile_lazily(
 _RESTORING_TITLE_BY_GIT = compile_lazily(rf'(?i){_TITLE_TAG}reapply ".*" \(#([1-9][0-9]{{0,8}})\)\s*$')
 """Matches the subject that ``git revert`` gives to the revert of a squashed revert, whose number comes last."""
 _BRANCH_BY_BUTTON = compile_lazily(r"revert-([1-9][0-9]{0,8})-")
+_QUOTING_TITLE = compile_lazily(
+    r'(?:(?P<revert>Revert|Retirer)|Reapply|Rétablir)\s["«]\s?(?P<quoted>.+?)(?:\s?["»](?: \(#[0-9]+\))?|(?<=…))'
+)
+"""Matches git's titles, and their French forms. A title that was cut has lost its closing quote."""
+
+
+def unwrap_revert_title(title: str) -> tuple[str, bool]:
+    """Return the title of the work that ``title`` quotes at any depth, and whether ``title`` takes that work back."""
+    takes_back = False
+    while match := _QUOTING_TITLE.fullmatch(title):
+        title = match["quoted"]
+        takes_back ^= bool(match["revert"])
+    return title, takes_back
 
 
 def may_speak_of_revert(title: str, description: str) -> bool:

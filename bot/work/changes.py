@@ -30,6 +30,7 @@ from bot.state.feature_tables.plans import (
     TRACKED_MASTERS,
 )
 from bot.state.feature_tables.removed_work import REMOVED_WORK
+from bot.state.feature_tables.reverts import RESTORED_ISSUES
 from bot.state.feature_tables.stated_reverts import STATED_REVERTS, list_revert_targets
 from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS
 from bot.state.feature_tables.waivers import WAIVERS
@@ -57,6 +58,7 @@ _TABLES_AFFECTING_OTHER_ITEMS = (
     BRANCHES,
     JOINT_RUN_MEMBERS,
     REMOVED_WORK,
+    RESTORED_ISSUES,
     STATED_REVERTS,
 )
 """The tables in which a change to one item's row can affect other items."""

@@ -6,6 +6,7 @@ from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.branches import is_on_side_branch
 from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.feature_tables.drops import DROPS, is_reverted
+from bot.state.feature_tables.reverts import is_restored
 from bot.state.feature_tables.stated_reverts import STATED_REVERTS
 from bot.state.model import State
 from bot.work.reasons import STATUS_BY_REASON, ReasonKind, WorkStatus
@@ -27,7 +28,8 @@ def get_end_reason(item: IssueId, state: State) -> ReasonKind | None:
         if list_reverts_in_effect(item, state):
             return ReasonKind.REVERTED if is_revert_settled(item, state) else None
         return ReasonKind.MERGED if snapshot.state is ItemState.MERGED else ReasonKind.UNMERGED
-    if get_stored_marks(item, state).marks.not_planned:
+    # A revert closes an open issue as not planned, and GitHub changes no reason of a closed issue.
+    if get_stored_marks(item, state).marks.not_planned and not is_restored(item, state):
         return ReasonKind.NOT_PLANNED
     return None if list_reverted_solutions(item, state) else ReasonKind.COMPLETED
 

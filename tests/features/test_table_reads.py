@@ -40,6 +40,7 @@ ALLOWED_READS: dict[str, set[str]] = {
         "REMOVED_WORK",
         "REPAIRS",
         "REQUEST_WAITS",
+        "RESTORED_ISSUES",
         "RUNNER_DELIVERIES",
         "RUN_REQUESTS",
         "USER_TESTS",

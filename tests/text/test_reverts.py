@@ -3,7 +3,7 @@
 import pytest
 
 from bot.text.relations import build_grammar_settings
-from bot.text.reverts import find_reverted_number_in_branch, find_reverted_pulls
+from bot.text.reverts import find_reverted_number_in_branch, find_reverted_pulls, unwrap_revert_title
 
 GRAMMAR = build_grammar_settings()
 
@@ -106,3 +106,23 @@ def test_description_may_name_several_pull_requests():
 )
 def test_title_and_branch_name_the_pull_request_if_the_description_does_not(title, description, branch, expected):
     assert read(title, description, branch) == expected
+
+
+@pytest.mark.parametrize(
+    ("title", "expected"),
+    [
+        ("Keep a diary", ("Keep a diary", False)),
+        ("Revert the index", ("Revert the index", False)),
+        ('Revert "Keep a diary"', ("Keep a diary", True)),
+        ('Revert "Keep a diary" (#7)', ("Keep a diary", True)),
+        ('Reapply "Keep a diary"', ("Keep a diary", False)),
+        ('Revert "Revert "Revert "Keep a diary"""', ("Keep a diary", True)),
+        ('Revert "Reapply "Say "hello"""', ('Say "hello"', True)),
+        ('Revert "Revert "Keep a di…"', ("Keep a di…", False)),
+        ("Retirer « Tenir un journal »", ("Tenir un journal", True)),
+        ("Rétablir « Tenir un journal »", ("Tenir un journal", False)),
+        ('Revert "A" and add B', ('Revert "A" and add B', False)),
+    ],
+)
+def test_title_of_a_revert_gives_the_title_of_the_work_and_its_direction(title, expected):
+    assert unwrap_revert_title(title) == expected

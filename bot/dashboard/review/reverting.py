@@ -5,13 +5,16 @@ from dataclasses import dataclass
 
 from bot.basics.vocabulary import IssueId, Permission, RepoId
 from bot.dashboard.page import Forbidden, FormNotice, Page, Request, Viewer
-from bot.dashboard.submitting import PageOutdated, find_item_by_path, submit_for_decision
+from bot.dashboard.submitting import PageOutdated, find_item_by_path, format_item_path, submit_for_decision
 from bot.dashboard.translation import message
 from bot.features.agents.reverts.facts import RevertConfirmed, RevertList, RevertRefusal, StayReason
 from bot.features.agents.reverts.listing import check_rights, fetch_revert_list
+from bot.features.agents.reverts.reverted_work import list_plans_to_revert_again, list_restoring_plans
 from bot.features.agents.reverts.texts import describe_effects, describe_steps
 from bot.features.oversight.review.data import NamedItem
-from bot.state.feature_tables.batches import BATCH_ISSUES
+from bot.orchestrator.say.reverts import find_revert_plan
+from bot.work.plan import is_pull_request
+from bot.work.status import WorkModel
 
 _NO_RIGHT = message("To revert merged work, you need write rights in each of its repositories.")
 
@@ -24,7 +27,13 @@ class RevertQuestion:
     version: str | None
     """Identifies the list that is shown. It is None if the revert is refused."""
     plans: list[NamedItem]
-    """The plans that are taking some of the work back already."""
+    """The plans that are taking some of the work back already, or restoring it."""
+    pull_requests: list[NamedItem]
+    """The merged pull requests that are taken back."""
+    reverts: list[NamedItem]
+    """The merged reverts whose own revert restores the work."""
+    back: str
+    """The path of the item's own page."""
 
 
 async def _fetch_list(item: IssueId, viewer: Viewer, request: Request) -> RevertList:
@@ -36,18 +45,26 @@ async def _fetch_list(item: IssueId, viewer: Viewer, request: Request) -> Revert
     return await check_rights(listed, list_writable)
 
 
-def _list_running_plans(listed: RevertList, viewer: Viewer, request: Request) -> list[IssueId]:
-    batches = BATCH_ISSUES.of(request.parts.state)
-    issues = (row.revert for row in listed.staying if row.reason is StayReason.BEING_REVERTED)
-    plans = {batches[issue].plan for issue in issues if issue and issue in batches}
-    return sorted(plan for plan in plans if plan in viewer.audience.state.items)
+def _list_running_plans(listed: RevertList, work: WorkModel) -> list[IssueId]:
+    reverts = (row.revert for row in listed.staying if row.reason is StayReason.BEING_REVERTED)
+    plans = {find_revert_plan(revert, work) for revert in reverts if revert}
+    return sorted(plan for plan in (*plans, *list_restoring_plans(listed, work)) if plan in work.masters)
+
+
+def _find_own_page(item: IssueId, viewer: Viewer) -> str:
+    work = viewer.audience.work
+    page = "masters" if item in work.masters else "review" if is_pull_request(item, work) else "issues"
+    return f"/{page}/{format_item_path(viewer, item)}"
 
 
 async def _show_revert(viewer: Viewer, request: Request) -> RevertQuestion:
     item = viewer.find_item(**request.path)
     named = viewer.describe_item(item)
+    back = _find_own_page(item, viewer)
     if not await viewer.has_permission(Permission.WRITE, item.repo):
-        return RevertQuestion(item=named, steps=[], sentences=[_NO_RIGHT], version=None, plans=[])
+        return RevertQuestion(
+            item=named, steps=[], sentences=[_NO_RIGHT], version=None, plans=[], pull_requests=[], reverts=[], back=back
+        )
     audience = viewer.audience
     language = audience.state.policy.language
     listed = await _fetch_list(item, viewer, request)
@@ -56,7 +73,10 @@ async def _show_revert(viewer: Viewer, request: Request) -> RevertQuestion:
         steps=[*map(str, describe_steps(listed, audience, language))],
         sentences=[*map(str, describe_effects(listed, audience, language))],
         version=None if listed.refusal else listed.digest,
-        plans=[*map(viewer.describe_item, _list_running_plans(listed, viewer, request))],
+        plans=[*map(viewer.describe_item, _list_running_plans(listed, audience.work))],
+        pull_requests=[*map(viewer.describe_item, listed.list_pulls())],
+        reverts=[*map(viewer.describe_item, list_plans_to_revert_again(listed, audience.work))],
+        back=back,
     )
 
 

@@ -1,7 +1,7 @@
 """The table of the issues that take merged work back. ``features/agents/split`` and ``reverts`` write it."""
 
 from bot.basics.frozen import dataclass
-from bot.basics.vocabulary import IssueId
+from bot.basics.vocabulary import Instant, IssueId
 from bot.record.reverts import RevertTask
 from bot.record.snapshots import Actor
 from bot.state.model import State
@@ -19,9 +19,17 @@ class RevertIssue:
 
 
 REVERT_ISSUES = FeatureTable("revert-issues", IssueId, RevertIssue, whole=True)
+RESTORED_ISSUES = FeatureTable("restored-issues", IssueId, Instant)
+"""When the reverted work of each issue has last come back."""
 
 
 def find_revert_task(issue: IssueId, state: State) -> RevertTask | None:
     """Return what ``issue`` takes back, whether a script or an agent does that."""
     row = REVERT_ISSUES.of(state).get(issue)
     return row.task if row else None
+
+
+def is_restored(issue: IssueId, state: State) -> bool:
+    """Return whether the reverted work of ``issue`` has come back, and nobody has closed or reopened it since."""
+    restored_at = RESTORED_ISSUES.of(state).get(issue)
+    return restored_at is not None and state.in_state_since.get(issue, 0) <= restored_at

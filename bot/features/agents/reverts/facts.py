@@ -11,7 +11,7 @@ from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.record.reverts import RevertTask
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.reverts import REVERT_ISSUES
+from bot.state.feature_tables.reverts import RESTORED_ISSUES, REVERT_ISSUES
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -49,7 +49,7 @@ class StayingPull:
     pull: IssueId
     reason: StayReason
     revert: IssueId | None = None
-    """The issue that takes it back, or has done so."""
+    """The issue or the person's pull request that takes it back, or has done so."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -154,6 +154,14 @@ class RevertMergeSeen(FeatureInbound):
     undone: tuple[IssueId, ...]
 
 
+@kind("revert-reversal-seen")
+class RevertReversalSeen(FeatureInbound):
+    """A person's pull request ``by`` has taken back the merge of the revert's issue ``item``."""
+
+    item: IssueId
+    by: IssueId
+
+
 @kind("revert-plan-changed")
 class RevertPlanChanged(Fact):
     item: IssueId
@@ -162,6 +170,20 @@ class RevertPlanChanged(Fact):
 
 @kind("revert-merged")
 class RevertMerged(Fact):
+    item: IssueId
+
+
+@kind("revert-reversed")
+class RevertReversed(Fact):
+    """The merge of the revert's issue ``item`` is no longer in effect."""
+
+    item: IssueId
+
+
+@kind("reverted-work-restored")
+class RevertedWorkRestored(Fact):
+    """The reverted work of the issue ``item`` is back."""
+
     item: IssueId
 
 
@@ -177,7 +199,21 @@ def _fold_merged(branch: State, fact: RevertMerged, index: Index, now: Instant) 
                 REVERT_ISSUES.put(branch, issue, replace(earlier, is_merged=False), index)
 
 
-FOLDS = (FactFold(RevertPlanChanged, _fold_plan_changed), FactFold(RevertMerged, _fold_merged))
+def _fold_reversed(branch: State, fact: RevertReversed, index: Index, now: Instant) -> None:
+    if row := REVERT_ISSUES.of(branch).get(fact.item):
+        REVERT_ISSUES.put(branch, fact.item, replace(row, is_merged=False), index)
+
+
+def _fold_restored(branch: State, fact: RevertedWorkRestored, index: Index, now: Instant) -> None:
+    RESTORED_ISSUES.put(branch, fact.item, now, index)
+
+
+FOLDS = (
+    FactFold(RevertPlanChanged, _fold_plan_changed),
+    FactFold(RevertMerged, _fold_merged),
+    FactFold(RevertReversed, _fold_reversed),
+    FactFold(RevertedWorkRestored, _fold_restored),
+)
 LOG_DESCRIPTIONS = (
     LogDescription(RevertConfirmed, lambda call, log: f"{call.by.login} asked to revert {log.format_item(call.item)}"),
     LogDescription(
@@ -188,4 +224,9 @@ LOG_DESCRIPTIONS = (
         RevertPlanChanged, lambda fact, log: f"the revert of {log.format_item(fact.item)}: {fact.plan.stage.value}"
     ),
     LogDescription(RevertMerged, lambda fact, log: f"the work that {log.format_item(fact.item)} takes back is out"),
+    LogDescription(
+        RevertReversalSeen, lambda news, log: f"{log.format_item(news.by)} has reverted {log.format_item(news.item)}"
+    ),
+    LogDescription(RevertReversed, lambda fact, log: f"the revert {log.format_item(fact.item)} is taken back"),
+    LogDescription(RevertedWorkRestored, lambda fact, log: f"the work of {log.format_item(fact.item)} is back"),
 )

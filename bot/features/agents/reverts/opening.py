@@ -11,6 +11,7 @@ from bot.github.writes.new_issue import IssueFiled, NewIssue, close_duplicate_is
 from bot.github.writes.task import WriteTask
 from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.reverts import find_revert_plan
 from bot.record.action import Action
 from bot.record.kind import kind
 from bot.record.payload import Done
@@ -20,6 +21,7 @@ from bot.state.model import State
 from bot.state.pending import PendingAction
 from bot.text.disarm import disarm_words
 from bot.text.plain import to_plain_line
+from bot.text.reverts import unwrap_revert_title
 from bot.text.templates import Markdown
 
 _MAX_QUOTED_TITLE_CHARS = MAX_PROPOSED_TITLE_LENGTH - 20
@@ -43,13 +45,17 @@ def _attach_title_and_body(task: WriteTask, action: OpenRevert, audience: Audien
         return task
     item, revert = found
     name = quoted_title = ""
+    restores = False
     if audience.can_see_item(item):
         name = str(audience.render_short_name(item))
-        quoted_title = disarm_words(to_plain_line(audience.get_title_text(item) or "", _MAX_QUOTED_TITLE_CHARS))
+        # The issue of a revert has only numbers in its title.
+        own_title = audience.get_title_text(find_revert_plan(item, audience.work))
+        title_of_work, restores = unwrap_revert_title(own_title or "")
+        quoted_title = disarm_words(to_plain_line(title_of_work, _MAX_QUOTED_TITLE_CHARS))
     say = TEXTS[audience.language]
-    title = say.master_title(title=Markdown(quoted_title))
+    title = say.master_title(title=Markdown(quoted_title), restores=restores)
     # The name is written as code. A link would make the reverted work a part of this plan.
-    body = say.master_body(name=name, login=revert.by.login)
+    body = say.master_body(name=name, login=revert.by.login, restores=restores)
     return replace(task, plan=NewIssue(str(title)), text=str(body).strip())
 
 

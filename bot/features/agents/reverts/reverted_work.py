@@ -3,10 +3,12 @@
 from collections.abc import Collection, Iterable, Sequence
 
 from bot.basics.vocabulary import IssueId, ItemKind, RepoId
-from bot.features.agents.reverts.facts import StayingPull, StayReason
-from bot.orchestrator.say.merged_work import find_work, is_merged, is_revert_done
+from bot.features.agents.reverts.facts import RevertList, StayingPull, StayReason
+from bot.orchestrator.say.merged_work import find_work, is_merged
+from bot.orchestrator.say.reverts import PullRevert, find_pull_revert, find_revert_plan
 from bot.state.feature_tables.drops import is_reverted
-from bot.state.feature_tables.reverts import REVERT_ISSUES
+from bot.state.feature_tables.reverts import REVERT_ISSUES, find_revert_task
+from bot.state.feature_tables.stated_reverts import STATED_REVERTS, list_revert_targets
 from bot.state.feature_tables.uses import list_uses
 from bot.state.model import State
 from bot.work.endings import is_dropped, is_open
@@ -18,21 +20,43 @@ from bot.work.status import WorkModel
 
 def has_work_to_revert(item: IssueId, work: WorkModel) -> bool:
     """Return whether ``item`` has a merged pull request that no revert has taken."""
-    earlier = map_earlier_reverts(work.state)
-    return any(is_merged(part, work.state) and part not in earlier for part in find_work(item, work))
+    state = work.state
+    return any(is_merged(part, state) and not find_pull_revert(part, state) for part in find_work(item, work))
 
 
 def map_earlier_reverts(state: State) -> dict[IssueId, StayingPull]:
-    """Map each pull request that an issue has taken back, or is taking back, to that fact."""
-    earlier = {}
-    for issue, row in sorted(REVERT_ISSUES.of(state).items()):
-        if not (row.is_merged or is_open(issue, state) or is_revert_done(issue, state)):
-            continue
-        for number in row.task.list_pull_numbers():
-            pull = IssueId(issue.repo, number)
-            reason = StayReason.REVERTED if is_reverted(pull, state) else StayReason.BEING_REVERTED
-            earlier[pull] = StayingPull(pull, reason, issue)
-    return earlier
+    """Map each pull request that a revert has taken back, or is taking back, to that fact."""
+    rows = REVERT_ISSUES.of(state).items()
+    pulls = {IssueId(issue.repo, number) for issue, row in rows for number in row.task.list_pull_numbers()}
+    pulls.update(pull for revert in STATED_REVERTS.of(state) for pull in list_revert_targets(revert, state))
+    return {
+        pull: StayingPull(pull, StayReason.REVERTED if found.is_merged else StayReason.BEING_REVERTED, found.revert)
+        for pull in pulls
+        if (found := find_pull_revert(pull, state))
+    }
+
+
+def list_plans_to_revert_again(listed: RevertList, work: WorkModel) -> list[IssueId]:
+    """List the reverts that a person must take back to restore the work of ``listed``, if nothing else is left."""
+    reverts = _list_reverts_of_refused_work(listed, work)
+    return sorted({find_revert_plan(row.revert, work) for row in reverts if row.is_merged and not row.restoring})
+
+
+def list_restoring_plans(listed: RevertList, work: WorkModel) -> list[IssueId]:
+    """List the open plans that restore the work of ``listed``, if nothing else is left."""
+    reverts = _list_reverts_of_refused_work(listed, work)
+    return sorted({find_revert_plan(row.restoring, work) for row in reverts if row.restoring})
+
+
+def _list_reverts_of_refused_work(listed: RevertList, work: WorkModel) -> list[PullRevert]:
+    pulls = (row.pull for row in listed.staying if listed.refusal and work.sees(row.pull.repo))
+    return [found for pull in pulls if (found := find_pull_revert(pull, work.state))]
+
+
+def list_issues_to_restore(listed: RevertList, state: State) -> list[IssueId]:
+    """List the reverted issues whose work comes back, since ``listed`` takes back their revert."""
+    tasks = filter(None, (find_revert_task(issue, state) for issue in listed.list_issues()))
+    return sorted({issue for task in tasks for issue in task.issues if is_reverted(issue, state)})
 
 
 def list_issues_of_pulls(pulls: Iterable[IssueId], item: IssueId, work: WorkModel) -> list[IssueId]:

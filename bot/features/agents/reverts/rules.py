@@ -1,6 +1,6 @@
-"""Decides that a revert begins, that its issues are filed, and that the work counts as dropped. Pure."""
+"""Decides that a revert begins, that its issues are filed, and that the work is dropped or restored. Pure."""
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId, Permission
@@ -9,11 +9,14 @@ from bot.features.agents.reverts.facts import (
     REVERT_PLANS,
     RevertAdvanced,
     RevertConfirmed,
+    RevertedWorkRestored,
     RevertList,
     RevertMerged,
     RevertMergeSeen,
     RevertPlan,
     RevertPlanChanged,
+    RevertReversalSeen,
+    RevertReversed,
     RevertStage,
 )
 from bot.features.agents.reverts.listing import is_being_filed
@@ -30,6 +33,7 @@ from bot.record.inbound import Inbound
 from bot.record.link import Provenance
 from bot.record.reverts import REVERT_PROFILE
 from bot.record.snapshots import Actor
+from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.drops import DropStage, IssueDrop, is_reverted
 from bot.state.feature_tables.joint_runs import TogetherChosen
 from bot.state.feature_tables.reverts import REVERT_ISSUES, find_revert_task
@@ -46,6 +50,8 @@ def decide_reverts(inbound: Inbound, situation: Situation) -> Decision:
             return _decide_advance(inbound, situation)
         case RevertMergeSeen():
             return _decide_merge(inbound, situation)
+        case RevertReversalSeen():
+            return _decide_reversal(inbound, situation)
         case _:
             return EMPTY_DECISION
 
@@ -111,9 +117,23 @@ def _decide_merge(news: RevertMergeSeen, situation: Situation) -> Decision:
         # GitHub changes no reason of a closed issue, so only a comment can show the drop there.
         notice = WorkReverted(news.item, item=issue)
         decision += Decision((DropChanged(issue, drop),)) + decide_reply(issue, notice, situation)
-    for issue in _list_restored_issues(news, situation.known):
-        notice = WorkReverted(news.item, is_back=True)
-        decision += Decision((DropChanged(issue, None),)) + decide_reply(issue, notice, situation)
+    return decision + _restore_issues(news.undone, news.item, situation)
+
+
+def _decide_reversal(news: RevertReversalSeen, situation: Situation) -> Decision:
+    row = REVERT_ISSUES.of(situation.known).get(news.item)
+    if row is None or not row.is_merged:
+        return EMPTY_DECISION
+    restored = (DropChanged(pull, None) for pull in _list_pulls_of_revert(news.item, situation.known))
+    return Decision((RevertReversed(news.item), *restored)) + _restore_issues([news.item], news.by, situation)
+
+
+def _restore_issues(undone: Collection[IssueId], by: IssueId, situation: Situation) -> Decision:
+    """Decide that the issues which the reverts among ``undone`` have dropped count as done again."""
+    decision = EMPTY_DECISION
+    for issue in _list_restored_issues(undone, situation.known):
+        decision += Decision((DropChanged(issue, None), RevertedWorkRestored(issue)))
+        decision += decide_reply(issue, WorkReverted(by, is_back=True), situation)
     return decision
 
 
@@ -129,16 +149,40 @@ def _list_restored_pulls(news: RevertMergeSeen, state: State) -> list[IssueId]:
     return [pull for issue in (task.issues if task else ()) for pull in _list_pulls_of_revert(issue, state)]
 
 
-def _list_restored_issues(news: RevertMergeSeen, state: State) -> list[IssueId]:
-    """List the dropped issues whose work is back, since the merge has taken back their revert."""
-    tasks = filter(None, (find_revert_task(issue, state) for issue in news.undone))
-    return sorted({issue for task in tasks for issue in task.issues if is_reverted(issue, state)})
+def _list_restored_issues(undone: Collection[IssueId], state: State) -> list[IssueId]:
+    """List the dropped issues whose work is all back, since the reverts among ``undone`` are taken back."""
+    batches = BATCH_ISSUES.of(state)
+    plans = {batches[revert].plan for revert in undone if revert in batches}
+    # A plan has work in several repositories, whose reverts are taken back one by one.
+    others = (revert for revert in _list_reverts_of_same_issues(undone, state) if revert not in undone)
+    in_effect = [revert for revert in others if revert in batches and batches[revert].plan in plans]
+    restored = _find_issues_of_reverts(undone, state) - _find_issues_of_reverts(in_effect, state)
+    return sorted(issue for issue in restored if is_reverted(issue, state))
+
+
+def _find_issues_of_reverts(reverts: Collection[IssueId], state: State) -> set[IssueId]:
+    tasks = filter(None, (find_revert_task(revert, state) for revert in reverts))
+    return {issue for task in tasks for issue in task.issues}
+
+
+def _list_reverts_of_same_issues(reverts: Collection[IssueId], state: State) -> list[IssueId]:
+    """List the merged reverts that drop an issue which one of ``reverts`` drops."""
+    issues = _find_issues_of_reverts(reverts, state)
+    rows = REVERT_ISSUES.of(state).items()
+    return sorted(revert for revert, row in rows if row.is_merged and not issues.isdisjoint(row.task.issues))
+
+
+def _list_items_read_to_restore(undone: Collection[IssueId], state: State) -> list[IssueId]:
+    return [*undone, *sorted(_find_issues_of_reverts(undone, state)), *_list_reverts_of_same_issues(undone, state)]
 
 
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, RevertMergeSeen):
         pulls = (*_list_pulls_of_revert(inbound.item, state), *_list_restored_pulls(inbound, state))
-        yield from map(make_item_key, (*pulls, *inbound.undone, *_list_restored_issues(inbound, state)))
+        yield from map(make_item_key, (*pulls, *_list_items_read_to_restore(inbound.undone, state)))
+    if isinstance(inbound, RevertReversalSeen):
+        yield from map(make_item_key, _list_pulls_of_revert(inbound.item, state))
+        yield from map(make_item_key, _list_items_read_to_restore([inbound.item], state))
     if isinstance(inbound, RevertAdvanced) and (revert := REVERT_PLANS.of(state).get(inbound.item)) and revert.master:
         yield make_item_key(revert.master)
 

@@ -5,11 +5,16 @@ from itertools import groupby
 
 from bot.basics.vocabulary import IssueId, Language
 from bot.features.agents.reverts.facts import RepositoryRevert, RevertList
-from bot.features.agents.reverts.reverted_work import list_items_to_reopen
+from bot.features.agents.reverts.reverted_work import (
+    list_issues_to_restore,
+    list_items_to_reopen,
+    list_plans_to_revert_again,
+    list_restoring_plans,
+)
 from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.reverts import find_revert_plan
 from bot.record.kind import kind
 from bot.record.message import Message
-from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.pull_tests import get_pull_tests
 from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown, MessageTemplates
@@ -72,7 +77,14 @@ def describe_effects(listed: RevertList, audience: Audience, language: Language)
         yield say.opens_pulls(count=len(listed.parts), has_moved_pins=_has_moved_pins(listed, audience))
     if names := _name_items(listed.list_issues(), audience):
         yield say.drops_issues(names=names)
+    if names := _name_items(list_issues_to_restore(listed, audience.state), audience):
+        yield say.restores_issues(names=names)
     yield from _describe_what_stays(listed, audience, language)
+    if plans := _name_items(list_restoring_plans(listed, audience.work), audience):
+        yield say.being_restored(plans=plans)
+    if reverts := list_plans_to_revert_again(listed, audience.work):
+        full_names = [str(get_issue_ref(audience.state, revert)) for revert in reverts]
+        yield say.restore(names=full_names, in_thread=audience.where is not None)
 
 
 def _has_moved_pins(listed: RevertList, audience: Audience) -> bool:
@@ -89,7 +101,8 @@ def _describe_what_stays(listed: RevertList, audience: Audience, language: Langu
     for reason, group in groupby(sorted(listed.staying, key=lambda row: row.reason), key=lambda row: row.reason):
         rows = [*group]
         if names := _name_items((row.pull for row in rows), audience):
-            reverts = _name_items(dict.fromkeys(row.revert for row in rows), audience)
+            plans = (find_revert_plan(row.revert, audience.work) for row in rows if row.revert)
+            reverts = _name_items(dict.fromkeys(plans), audience)
             yield say.stays(why=reason.value, names=names, reverts=reverts)
     for part in _list_visible_parts(listed, audience):
         repository = audience.render_repo_name(part.repo)
@@ -140,8 +153,7 @@ def _render_reverted(message: WorkReverted, audience: Audience) -> str:
     if message.is_back:
         return say.work_is_back(revert=revert)
     is_plan = item is not None and bool(audience.work.find_child_work_items(item))
-    batch = BATCH_ISSUES.of(audience.state).get(message.revert)
-    revert_plan = _name_items([batch.plan], audience) if is_plan and batch else ""
+    revert_plan = _name_items([find_revert_plan(message.revert, audience.work)], audience) if is_plan else ""
     others = _name_items(list_items_to_reopen(item, audience.work) if item else (), audience)
     return say.reverted(revert=revert_plan or revert, is_plan=is_plan, others=others)
 

@@ -1,4 +1,4 @@
-"""Logs when the plan of a revert has advanced, and when one of its issues is done."""
+"""Logs when the plan of a revert has advanced, and when one of its issues is done or taken back."""
 
 from collections.abc import Iterator
 
@@ -8,6 +8,7 @@ from bot.features.agents.reverts.facts import (
     RevertAdvanced,
     RevertMergeSeen,
     RevertPlan,
+    RevertReversalSeen,
     RevertStage,
 )
 from bot.features.agents.reverts.opening import OpenRevert
@@ -16,8 +17,11 @@ from bot.orchestrator.say.merged_work import is_revert_done
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
 from bot.state.feature_tables.batches import PLANS_BEING_FILED
+from bot.state.feature_tables.claims import find_closing_items
 from bot.state.feature_tables.reverts import REVERT_ISSUES
+from bot.state.feature_tables.stated_reverts import STATED_REVERTS
 from bot.state.model import State
+from bot.work.reverts import list_reverts_in_effect
 from bot.work.status import build_work_for_readers
 
 MAX_TIME_TO_READ_MS = DAY
@@ -29,6 +33,16 @@ def _has_unfinished_revert(state: State) -> bool:
     return is_filing or not all(row.is_merged for row in REVERT_ISSUES.of(state).values())
 
 
+def _may_have_news(state: State) -> bool:
+    return _has_unfinished_revert(state) or bool(REVERT_ISSUES.of(state) and STATED_REVERTS.of(state))
+
+
+def _find_reversal(issue: IssueId, state: State) -> IssueId | None:
+    """Return the pull request by which a person has taken back the merge of the revert's ``issue``."""
+    reversals = [revert for pull in find_closing_items(issue, state) for revert in list_reverts_in_effect(pull, state)]
+    return max(reversals) if reversals and not is_revert_done(issue, state) else None
+
+
 class RevertWatcher(FeatureWorker):
     """The worker that asks for the next decision about a revert, since a receipt leads to none."""
 
@@ -38,22 +52,22 @@ class RevertWatcher(FeatureWorker):
 
     async def run(self) -> None:
         context = self._context
-        changed = context.watch_state(lambda state: state.applied_index if _has_unfinished_revert(state) else None)
+        changed = context.watch_state(lambda state: state.applied_index if _may_have_news(state) else None)
         while True:
             for news in [*self._iter_news()]:
                 cause = f"revert:{news.item.repo}/{news.item.number}@{context.state.applied_index}"
                 await context.propose(Received(news), cause)
             await changed.wait()
 
-    def _iter_news(self) -> Iterator[RevertAdvanced | RevertMergeSeen]:
+    def _iter_news(self) -> Iterator[RevertAdvanced | RevertMergeSeen | RevertReversalSeen]:
         context = self._context
         state = context.state
-        if not _has_unfinished_revert(state):
+        if not _may_have_news(state):
             return
         undecided = {
             inbound.item
             for inbound in context.inbounds.values()
-            if isinstance(inbound, RevertAdvanced | RevertMergeSeen)
+            if isinstance(inbound, RevertAdvanced | RevertMergeSeen | RevertReversalSeen)
         }
         for item, revert in sorted(REVERT_PLANS.of(state).items()):
             if revert.parts and item not in undecided and (stage := self._find_next_stage(revert)):
@@ -61,6 +75,8 @@ class RevertWatcher(FeatureWorker):
         for issue, row in sorted(REVERT_ISSUES.of(state).items()):
             if not row.is_merged and issue not in undecided and is_revert_done(issue, state):
                 yield RevertMergeSeen(issue, self._list_undone_issues(issue))
+            elif row.is_merged and issue not in undecided and (reversal := _find_reversal(issue, state)):
+                yield RevertReversalSeen(issue, reversal)
 
     def _find_next_stage(self, revert: RevertPlan) -> RevertStage | None:
         context = self._context

@@ -2,7 +2,9 @@
 
 from dataclasses import replace
 
+from bot.basics.vocabulary import RepoName
 from bot.lab.sandbox import acts
+from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.reverts import REVERT_ISSUES
 from tests.features.pulls.merging.desk import PULLS, MergeHarness
 from tests.replica.harness import parse_issue_name
@@ -33,6 +35,25 @@ class RevertHarness(MergeHarness):
 
     def list_revert_issues(self):
         return sorted(map(self.format_issue_name, REVERT_ISSUES.of(self.state)))
+
+    def request_revert(self, item):
+        """Return the plan of a new revert of ``item``, and its issues, those of users first."""
+        earlier = self.list_revert_issues()
+        self.tell("/ecos revert --yes", item)
+        issues = sorted({*self.list_revert_issues()}.difference(earlier), reverse=True)
+        return self.format_issue_name(BATCH_ISSUES.of(self.state)[self.get_item_id(issues[0])].plan), issues
+
+    def revert_and_merge(self, item):
+        """Return the plan that has taken ``item`` back."""
+        plan, issues = self.request_revert(item)
+        for issue in issues:
+            self.merge_revert(issue)
+        return plan
+
+    def open_pull(self, repo, title, body):
+        number = self.act(acts.OpenPull("anna", RepoName("gerivdb", repo), title, body, files={"b.py": title})).number
+        self.settle()
+        return f"{repo}#{number}"
 
     def merge_revert(self, issue):
         """Merge a pull request that closes the revert's ``issue``."""

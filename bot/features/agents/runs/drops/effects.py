@@ -21,6 +21,7 @@ from bot.state.feature_tables.drops import DROPS, list_pending_drops
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS, find_joined_pull, list_pull_members
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
 from bot.state.feature_tables.removed_work import REMOVED_WORK, is_work_removed
+from bot.state.feature_tables.reverts import is_restored
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
 from bot.work.graph import find_reachable
@@ -46,7 +47,8 @@ async def fetch_drop_effects(issue: IssueId, state: State, send: Send, sees: Cal
         return effects
     has_open_parts = effects.plan is not None and bool(effects.plan.parts or effects.plan.filing_in)
     if shown.state is not ItemState.OPEN and not (effects.pull or effects.pulls_to_close or has_open_parts):
-        refusal = DropRefusal.DROPPED if shown.marks.not_planned else DropRefusal.COMPLETED
+        is_dropped_already = shown.marks.not_planned and not is_restored(issue, state)
+        refusal = DropRefusal.DROPPED if is_dropped_already else DropRefusal.COMPLETED
         return DropEffects(issue, refusal)
     return effects if effects.plan else _add_dependents(effects, build_work_for_readers(state, None))
 

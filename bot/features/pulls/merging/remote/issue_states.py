@@ -7,6 +7,7 @@ from bot.features.pulls.merging.remote.remote_repository import find_remote_repo
 from bot.github import listing, reader
 from bot.github.objects import FetchedItem
 from bot.github.pulls import Send
+from bot.state.feature_tables.reverts import is_restored
 from bot.state.model import State
 from bot.work.endings import get_end_reason
 from bot.work.reasons import ReasonKind
@@ -31,7 +32,7 @@ async def fetch_not_planned(issues: Collection[IssueId], state: State, send: Sen
         if shown is None and (closed is None or has_ended_so or issue not in state.items):
             shown = await fetch_issue(issue, state, send)
         if shown:
-            has_ended_so = shown.state is ItemState.CLOSED and shown.marks.not_planned
+            has_ended_so = shown.state is ItemState.CLOSED and shown.marks.not_planned and not is_restored(issue, state)
         if has_ended_so:
             not_planned.add(issue)
     return not_planned
