@@ -11,7 +11,7 @@ from bot.config.agent_settings import AgentSettings, read_gateway_address
 from bot.runner.agents.fence.disk import LocalDisk
 from bot.runner.agents.fence.mounts import plan_fence
 from bot.runner.agents.launch import LaunchJob
-from bot.system.network.proxies import LOOPBACK_HOSTS, parse_proxy_address
+from bot.system.network.proxies import LOOPBACK_HOSTS, matches_no_proxy, parse_proxy_address
 from bot.toolchains.toolchain import Link
 
 
@@ -80,9 +80,6 @@ def _find_proxy_address(url: httpx2.URL, variables: Mapping[str, str]) -> str:
     def read_variable(name: str) -> str:
         return (variables.get(name) or variables.get(name.upper(), "")).strip().strip("\"'")
 
-    exemptions = {entry.lstrip("*.") for entry in read_variable("no_proxy").lower().replace(",", " ").split()}
-    names = (f".{url.host}", f".{url.netloc.decode()}")
-    is_exempt = any(not entry or name.endswith(f".{entry}") for entry in exemptions for name in names)
-    if is_exempt or url.host in LOOPBACK_HOSTS:
+    if url.host in LOOPBACK_HOSTS or matches_no_proxy(url, read_variable("no_proxy")):
         return ""
     return read_variable(f"{url.scheme}_proxy") or read_variable("all_proxy")

@@ -4,7 +4,9 @@ No message quotes a proxy's address, which may have a password.
 """
 
 import os
+from contextlib import suppress
 from dataclasses import dataclass, field
+from ipaddress import ip_address, ip_network
 from urllib.request import getproxies, proxy_bypass
 
 import httpx2
@@ -37,12 +39,33 @@ def find_proxy(url: httpx2.URL) -> Proxy | None:
 def is_exempt_from_proxy(url: httpx2.URL) -> bool:
     """Return whether ``url`` is reached without any proxy."""
     proxies = getproxies()
-    host = url.netloc.decode()
-    if url.host in LOOPBACK_HOSTS or not proxies or proxy_bypass(host):
+    # urllib also reads the exceptions in the settings of Windows and macOS.
+    if url.host in LOOPBACK_HOSTS or not proxies or proxy_bypass(url.netloc.decode()):
         return True
-    # urllib knows no entry with a scheme, which httpx2 does.
-    entries = {entry.strip().lower().rstrip("/") for entry in proxies.get("no", "").split(",")}
-    return not entries.isdisjoint({f"{url.scheme}://{host}", f"{url.scheme}://{url.host}"})
+    return matches_no_proxy(url, proxies.get("no", ""))
+
+
+def matches_no_proxy(url: httpx2.URL, no_proxy: str) -> bool:
+    """Return whether an entry of the variable ``NO_PROXY`` covers ``url``. httpx2 has no public function for that."""
+    return any(_matches_entry(url, entry) for entry in no_proxy.lower().replace(",", " ").split())
+
+
+def _matches_entry(url: httpx2.URL, entry: str) -> bool:
+    scheme, _, pattern = entry.rpartition("://")
+    pattern = pattern.rstrip("/")
+    if scheme not in ("", "all", url.scheme):
+        return False
+    with suppress(ValueError):
+        return ip_address(url.host) in ip_network(pattern.replace("[", "").replace("]", ""), strict=False)
+    names = (url.host, url.netloc.decode())
+    domain = pattern.lstrip("*.")
+    covers_domain = not pattern.startswith("*.")
+    covers_subdomains = not scheme or pattern.startswith("*")
+    return (
+        not domain
+        or (covers_domain and domain in names)
+        or (covers_subdomains and any(name.endswith(f".{domain}") for name in names))
+    )
 
 
 def read_proxy(kind: str) -> Proxy | None:

@@ -153,6 +153,24 @@ def test_no_proxy_entry_with_scheme_exempts_host_only_for_that_scheme(environmen
     assert is_exempt_from_proxy(httpx2.URL("https://git.example/api/v3")) == is_direct
 
 
+@pytest.mark.parametrize(
+    "entry",
+    [
+        *("*", "corp.example", "*.corp.example", "GIT.corp.example", "git.corp.example:8443", "orp.example"),
+        *("https://corp.example", "https://*.corp.example", "all://git.corp.example", "http://"),
+        *("10.0.0.0/8", "10.1.2.3", "10.1.2.3:8443", "10.9.9.9/16", "10.0.0.0/33"),
+        *("fd00::/8", "fd00::5", "[fd00::5]", "[fd00::5]:8443"),
+    ],
+)
+def test_no_proxy_exempts_the_same_addresses_as_in_httpx2(environment, entry):
+    environment.update(ALL_PROXY="http://proxy.example:3128", NO_PROXY=f"other.example, {entry}")
+    hosts = ("corp.example", "git.corp.example", "git.corp.example:8443", "10.1.2.3", "10.1.2.3:8443", "11.0.0.1")
+    urls = [httpx2.URL(f"https://{host}/v1") for host in (*hosts, "[fd00::5]", "[fd00::5]:8443", "[fe00::5]")]
+    with httpx2.Client() as client:
+        direct = [url for url in urls if client._transport_for_url(url) is client._transport]
+    assert [url for url in urls if is_exempt_from_proxy(url)] == direct
+
+
 async def test_requests_to_localhost_bypass_proxy(environment, certificate, port):
     environment.update(HTTPS_PROXY="socks4://wrong", SSL_CERT_FILE=certificate)
     assert isinstance(await ask_github(f"https://localhost:{port}"), GitHubAnswer)
