@@ -129,7 +129,7 @@ def configure_output_streams() -> None:
         if isinstance(stream, TextIOWrapper):
             if WINDOWS and not os.environ.get("PYTHONIOENCODING"):
                 stream.reconfigure(encoding="utf-8", errors=stream.errors)
-            if stream.errors == "strict" or (WINDOWS and stream.errors == "surrogateescape"):
+            if stream.errors in ("strict", "surrogateescape"):
                 stream.reconfigure(errors="replace")
 
 
