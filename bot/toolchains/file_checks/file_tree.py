@@ -70,6 +70,12 @@ class FileTree:
                 if folded.endswith(ending) and "/." not in folded.removesuffix(ending)[len(start) :]:
                     yield path
 
+    def iter_folders_with(self, relative_path: str) -> Iterator[str]:
+        """Yield the folders, other than the root, that have a file at ``relative_path``."""
+        for path in self._paths_by_name.get(fold_name(relative_path.rpartition("/")[2]), ()):
+            if path.endswith(f"/{relative_path}"):
+                yield path.removesuffix(f"/{relative_path}")
+
     def list_neighbours(self, folder: str, suffix: str, max_count: int) -> list[str]:
         """List files with ``suffix``: those in ``folder``, or else below the nearest folder that has several."""
         files = self.is_opaque_by_path.items()

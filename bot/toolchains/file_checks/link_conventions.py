@@ -2,8 +2,10 @@
 
 import bisect
 import posixpath
+from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from functools import cache, cached_property
+from typing import NamedTuple
 
 from bot.toolchains.file_checks.file_kinds import has_binary_suffix
 from bot.toolchains.file_checks.file_tree import FileTree, fold_name, join_link
@@ -28,6 +30,13 @@ _MIN_REPETITIONS = 3
 
 _Sample = list[tuple[str, Link]]
 """Links of the base, each after the path of its page."""
+
+
+class _Overlay(NamedTuple):
+    """A ``folder`` whose files a site serves beside those of ``root``, as MkDocs does with ``theme.custom_dir``."""
+
+    root: str
+    folder: str
 
 
 def choose_sample(base: FileTree, checked: Collection[str]) -> list[str]:
@@ -62,7 +71,7 @@ class LinkConventions:
         """Return whether ``link`` in ``page`` leads to a file of ``tree``."""
         self._check_time()
         if not link.is_wiki and (
-            _leads_on_any_site(tree, page, link.path) or self._leads_from_site_root(tree, page, link.path, 1)
+            _leads_on_any_site(tree, page, link.path) or self._leads_by_habit_of_site(tree, page, link.path, 1)
         ):
             return True
         return self._is_by_name(page, link) and any(self._iter_namesakes(tree, page, link.path))
@@ -73,7 +82,7 @@ class LinkConventions:
         That takes a firm habit, and no file that was there before stands in for the one at ``old_destination``.
         """
         self._check_time()
-        if self._leads_from_site_root(self._after, page, target, _MIN_REPETITIONS):
+        if self._leads_by_habit_of_site(self._after, page, target, _MIN_REPETITIONS):
             return True
         if self._get_vault(page) is None and self._count_of_links_by_name < _MIN_REPETITIONS:
             return False
@@ -114,6 +123,13 @@ class LinkConventions:
         paths = [posixpath.join(folder, mark) for mark in marks]
         trees = (self._before, self._after)
         return any(path in tree.folders or path in tree.is_opaque_by_path for path in paths for tree in trees)
+
+    def _leads_by_habit_of_site(self, tree: FileTree, page: str, target: str, min_count: int) -> bool:
+        """Return whether ``target`` leads to a file in a way that at least ``min_count`` links of the base show."""
+        return self._leads_from_site_root(tree, page, target, min_count) or any(
+            self._count_of_links_by_overlay.get(overlay, 0) >= min_count
+            for overlay in _find_overlays(tree, page, target)
+        )
 
     def _leads_from_site_root(self, tree: FileTree, page: str, target: str, min_count: int) -> bool:
         roots = (root for root in list_parents(page)[1:] if _leads_from(root, tree, target))
@@ -174,6 +190,20 @@ class LinkConventions:
         others = (target for _, target in self._iter_relative_links() if "/" in target.removeprefix("./"))
         return count if _is_habit(count, others) else 0
 
+    @cached_property
+    def _count_of_links_by_overlay(self) -> Mapping[_Overlay, int]:
+        """How many links lead to a file only through each overlay, if that is no mistake of a few."""
+        counts = Counter[_Overlay]()
+        for page, link in self._stray_links:
+            self._check_time()
+            counts.update(_find_overlays(self._before, page, link.path))
+        others = [target for _, target in self._iter_relative_links() if not is_markdown(target)]
+        return {
+            overlay: count
+            for overlay, count in counts.items()
+            if count >= _MIN_REPETITIONS or _is_habit(count, iter(others))
+        }
+
     def _learn_site_root(self, root: str) -> int:
         """Return how many links lead to a file only from the folder ``root``, or 0 if that is no habit."""
         start = posixpath.join(root, "")
@@ -210,6 +240,23 @@ def _is_habit(count: int, other_targets: Iterator[str]) -> bool:
 
 def _leads_from(root: str, tree: FileTree, target: str) -> bool:
     return tree.has_page(join_link(f"{root}/", target))
+
+
+def _find_overlays(tree: FileTree, page: str, target: str) -> set[_Overlay]:
+    """Return the overlays through which ``target`` in ``page`` would lead to a file that is no page."""
+    if not tree.has_site or is_markdown(target):
+        return set()
+    overlays = set[_Overlay]()
+    for root in list_parents(page):
+        # A site may serve ``a.md`` as the folder ``a/``.
+        starts = (f"{root}/",) if target.startswith("/") else (page, f"{posixpath.splitext(page)[0]}/")
+        prefix = posixpath.join(root, "")
+        for destination in (join_link(start, target.lstrip("/")) for start in starts):
+            if destination.startswith(prefix):
+                overlays.update(
+                    _Overlay(root, folder) for folder in tree.iter_folders_with(destination.removeprefix(prefix))
+                )
+    return overlays
 
 
 def _leads_on_any_site(tree: FileTree, page: str, target: str) -> bool:

@@ -237,3 +237,39 @@ def test_of_long_pages_the_sample_has_the_first_links():
 )
 def test_link_to_a_file_between_two_single_dollar_signs_is_no_formula(text, dead):
     assert list_dead_targets(VAULT, {"vault/new.md": text}) == dead
+
+
+def build_themed_site(theme, count, start=""):
+    """Return a site with ``count`` pages, each of which shows a picture from the folder ``theme``."""
+    files = {"mkdocs.yml": ""}
+    for number in range(count):
+        files |= {f"docs/{number}.md": f"![a]({start}img/{number}.svg)", f"{theme}/img/{number}.svg": ""}
+    return files
+
+
+@pytest.mark.parametrize(("theme", "start"), [("theme", ""), ("docs/.overrides", "/"), ("site/material", "../")])
+def test_picture_may_be_in_the_folder_from_which_the_site_serves_those_of_the_base(theme, start):
+    text = "![a](../img/new.svg) ![b](/img/new.svg) ![no](../img/old.svg) ![no](../img/no.svg) [no](../img/a.md)"
+    change = {"docs/guide/new.md": text, f"{theme}/img/new.svg": "", "old/img/old.svg": "", f"{theme}/img/a.md": ""}
+
+    dead = list_dead_targets(build_themed_site(theme, 2, start), change)
+
+    assert dead == ["../img/old.svg", "../img/no.svg", "../img/a.md"]
+
+
+def test_picture_of_the_theme_may_be_moved_there_but_not_deleted():
+    before = build_themed_site("theme", 3) | {"docs/a.md": "![a](img/a.svg)", "docs/img/a.svg": ""}
+    change = {"docs/img/a.svg": None, "theme/img/a.svg": "", "theme/img/0.svg": None}
+
+    assert list_dead_targets(before, change) == ["img/0.svg"]
+
+
+@pytest.mark.parametrize(
+    "change_of_base",
+    [{"mkdocs.yml": None}, {f"docs/ok{number}.md": "![a](ok.svg)" for number in range(5)} | {"docs/ok.svg": ""}],
+    ids=["no site", "a single mistake"],
+)
+def test_picture_in_another_folder_is_dead_unless_a_site_has_that_habit(change_of_base):
+    before = {path: text for path, text in (build_themed_site("theme", 1) | change_of_base).items() if text is not None}
+
+    assert list_dead_targets(before, {"docs/new.md": "![a](img/new.svg)", "theme/img/new.svg": ""}) == ["img/new.svg"]
