@@ -59,6 +59,10 @@ class Evidence:
     """
 
 
+MAX_BLOCKERS_PER_TEXT = 200
+"""The maximum number of blockers that are logged for one text. The rest count as a single unresolved blocker."""
+
+
 @dataclass(frozen=True, slots=True)
 class StatedBlocker:
     """The ``words`` with which a text names something that its item waits for."""

@@ -170,6 +170,8 @@ class StatusReason:
     """The item itself, as a command in the threads of ``items`` names it."""
     quotes: tuple[Span, ...] = ()
     """The passages in people's texts that the reason is about."""
+    is_past_limit: bool = False
+    """Whether the blockers are unresolved because their text names too many."""
     redo_target: RedoTarget | None = None
     """What another pull request must be for to take the place of the reverted item."""
 

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Iterator
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Instant, IssueId, Permission, RepoId, Visibility
-from bot.record.link import Origin
+from bot.record.link import MAX_BLOCKERS_PER_TEXT, Origin
 from bot.record.text import Span
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.feature_tables.waivers import WAIVERS
@@ -33,6 +33,8 @@ class BlockerReference:
     """
     by_sequence: bool = False
     """Whether the reference follows only from a plan's order. It then does not hold up a pull request's check."""
+    is_past_limit: bool = False
+    """Whether the reference stands for all blockers of its text after the first ``MAX_BLOCKERS_PER_TEXT``."""
 
     def is_unresolved(self, sees: Callable[[RepoId], bool]) -> bool:
         return not any(map(sees, self.resolved_in))
@@ -49,7 +51,7 @@ def read_possibly_unresolved_blocker_references(
         repos = frozenset(target.repo for target in targets)
         is_seen_by_all = origin.item.repo in repos or item.repo in repos
         if not is_seen_by_all and not any(_is_public_repo(repo, graph.state) for repo in repos):
-            yield BlockerReference(item, origin, words, repos)
+            yield BlockerReference(item, origin, words, repos, is_past_limit=_is_past_limit(origin, words, graph.state))
     for plan in sorted(graph.find_parents(item)):
         for repo, words in graph.get_sequence_of_plan_parts(plan).unseen.get(item, {}).items():
             if repo is None or not (repo == item.repo or _is_public_repo(repo, graph.state)):
@@ -101,6 +103,12 @@ def _find_blocker_targets(
         )
 
 
+def _is_past_limit(origin: Origin, words: Span, state: State) -> bool:
+    statement = state.statements.get(origin)
+    surplus = statement.blockers[MAX_BLOCKERS_PER_TEXT:] if statement else ()
+    return any(blocker.words == words for blocker in surplus)
+
+
 def _is_public_repo(repo: RepoId, state: State) -> bool:
     repository = state.repositories.get(repo)
     return repository is not None and repository.snapshot.visibility is Visibility.PUBLIC
@@ -110,15 +118,17 @@ def build_reasons_for_unresolved_references(
     item: IssueId, references: Iterable[BlockerReference]
 ) -> Iterator[StatusReason]:
     """Yield one status reason for each issue whose texts block ``item`` with unresolved ``references``."""
-    quotes_by_source: dict[tuple[IssueId, IssueId], list[Span]] = {}
+    quotes_by_source: dict[tuple[IssueId, IssueId, bool], list[Span]] = {}
     for reference in references:
-        quotes_by_source.setdefault((reference.of, reference.origin.item), []).append(reference.words)
-    for (dependent, written_in), quotes in quotes_by_source.items():
+        source = reference.of, reference.origin.item, reference.is_past_limit
+        quotes_by_source.setdefault(source, []).append(reference.words)
+    for (dependent, written_in, is_past_limit), quotes in quotes_by_source.items():
         yield StatusReason(
             ReasonKind.UNRESOLVED,
             through=None if dependent == item else dependent,
             plan=None if written_in == dependent else written_in,
             quotes=tuple(quotes),
+            is_past_limit=is_past_limit,
         )
 
 

@@ -4,6 +4,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator
 
 from bot.basics.vocabulary import IssueId, Language, RepoId
+from bot.record.link import MAX_BLOCKERS_PER_TEXT
 from bot.record.text import Span, TextLookup
 from bot.state.feature_tables.claims import MAX_EXPIRED_CLAIMS, ClaimStage, TakenReason
 from bot.text.escape import quote_as_code
@@ -80,6 +81,7 @@ def render_reason(
         submitter=reason.taken.by if reason.taken and reason.taken.stage is ClaimStage.IN_REVIEW else "",
         label=reason.label,
         quotes=_quote_spans(reason.quotes, words, language) if words else "",
+        blocker_limit=MAX_BLOCKERS_PER_TEXT if reason.is_past_limit else 0,
         asker=reason.asker,
         reference=reason.reference,
         plan=name(reason.plan) if reason.plan else "",

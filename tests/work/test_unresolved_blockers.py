@@ -7,10 +7,13 @@ import pytest
 from bot.basics.vocabulary import HOUR
 from bot.lab.sandbox import acts
 from bot.orchestrator.decide import decision_worker
+from bot.orchestrator.inputs import blockers
 from bot.orchestrator.rules import link
 from bot.runner_api import agent_tools as tools
+from bot.work import references
 from bot.work.reasons import WorkStatus
 from bot.work.status import build_work_for_readers
+from bot.work.texts import list_reason_texts
 from tests.features.agents.claims.harness import AgentHarness
 from tests.messaging.heard import make_user_grant, read_event_lines
 from tests.replica.harness import ECOSYSTEM, ReplicaHarness, build_seeded_store, parse_issue_name
@@ -55,6 +58,26 @@ def test_unresolved_reference_blocks_issue_only_if_it_is_a_required_dependency(t
     gate.edit_body("anna", CHORE, text)
 
     assert read_status(gate, CHORE) is status
+
+
+def test_blocker_past_the_limit_of_a_text_is_not_called_missing(monkeypatch: pytest.MonkeyPatch) -> None:
+    for module in (blockers, references):
+        monkeypatch.setattr(module, "MAX_BLOCKERS_PER_TEXT", 1)
+    gate = GateHarness()
+    gate.act_and_settle(acts.CloseIssue, "anna", "FLUENCE#20")
+    other = gate.create_issue("anna", "WAZAA", "Another blocker", "")
+    gate.act_and_settle(acts.CloseIssue, "anna", other)
+    gate.edit_body("anna", CHORE, f"Depends on FLUENCE#20\n\nDepends on {other}")
+    pull = gate.pull(f"Closes {CHORE}")
+    gate.settle()
+
+    explained = build_work_for_readers(gate.state, None).explain_status(gate.get_item_id(CHORE))
+    assert "names more than 200 blockers" in list_reason_texts(explained, str)[0]
+    assert "is past the limit of 200 blockers" in gate.summary(pull)
+
+    gate.edit_body("anna", CHORE, "Depends on FLUENCE#20")
+    gate.comment("anna", CHORE, f"Depends on {other}")
+    assert read_status(gate, CHORE) is WorkStatus.IN_REVIEW
 
 
 def test_misspelled_blocker_blocks_parts_and_their_pull_requests_until_corrected() -> None:

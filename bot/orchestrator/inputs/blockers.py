@@ -6,12 +6,9 @@ from operator import attrgetter
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.situation import TextUpdate
 from bot.record.inbound import RepositorySnapshot
-from bot.record.link import Evidence, StatedBlocker
+from bot.record.link import MAX_BLOCKERS_PER_TEXT, Evidence, StatedBlocker
 from bot.record.text import Span
 from bot.state.model import State
-
-MAX_BLOCKERS_PER_TEXT = 200
-"""The maximum number of blockers that are logged for one text. The rest count as a single unresolved blocker."""
 
 
 def list_stated_blockers(

@@ -48,6 +48,8 @@ class UnresolvedCause(StrEnum):
     """The item exists, but the text was read before it did, or by an earlier version of ecos."""
     CUT = "cut"
     """The dependency comes after the point up to which the text is read."""
+    TOO_MANY = "too-many"
+    """The text names more blockers than ecos reads from one text."""
     LOST = "lost"
     """An upstream item is no longer public."""
 
@@ -130,7 +132,8 @@ def locate_reference(reference: BlockerReference, audience: Audience) -> Unresol
     span = reference.words
     source = audience.words(span.text) or ""
     line = source.count("\n", 0, span.start) + 1
-    return UnresolvedDependency(reference.origin, line, source[span.start : span.end], UnresolvedCause.UNKNOWN)
+    cause = UnresolvedCause.TOO_MANY if reference.is_past_limit else UnresolvedCause.UNKNOWN
+    return UnresolvedDependency(reference.origin, line, source[span.start : span.end], cause)
 
 
 def _find_unresolved_in_text(

@@ -16,7 +16,7 @@ from bot.orchestrator.say.name_suggestion import suggest_reference
 from bot.orchestrator.say.unresolved import UnresolvedCause, UnresolvedDependency
 from bot.orchestrator.say.wording import format_minute
 from bot.record.detail import CheckKept
-from bot.record.link import Link, Origin
+from bot.record.link import MAX_BLOCKERS_PER_TEXT, Link, Origin
 from bot.state.feature_tables.branches import is_on_side_branch
 from bot.state.model import Proof, State
 from bot.text.escape import quote_as_code
@@ -321,7 +321,11 @@ def _render_unresolved_reason(reference: UnresolvedDependency, audience: Audienc
     suggestion = reference.meant or suggest_reference(reference.words, audience) or ""
     return str(
         TEXTS[audience.language].unread(
-            said=Markdown(quote_as_code(plain)), meant=suggestion, cause=reference.cause.value, code=suggestion == plain
+            said=Markdown(quote_as_code(plain)),
+            meant=suggestion,
+            cause=reference.cause.value,
+            code=suggestion == plain,
+            limit=MAX_BLOCKERS_PER_TEXT,
         )
     )
 
