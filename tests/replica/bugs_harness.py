@@ -25,8 +25,8 @@ def plant_exception(patch: pytest.MonkeyPatch, module: object, name: str, should
 
 
 def list_parked_reasons(harness: ReplicaHarness) -> list[str | None]:
-    """Return the reason for each event that is parked now."""
-    return [row.parked for row in list_parked_causes(harness.state)]
+    """Return the reason for each event that is parked now, without the place of its error."""
+    return [row.parked and row.parked.partition(", at ")[0] for row in list_parked_causes(harness.state)]
 
 
 def retry_parked_events(harness: ReplicaHarness) -> None:

@@ -1,5 +1,7 @@
 """A bug in handling one event, text or worker parks only that work, and everything else continues."""
 
+import re
+
 import pytest
 
 from bot.features.plans.drafts.writers import master_progress
@@ -7,6 +9,7 @@ from bot.features.plans.rollup import write_planning
 from bot.features.pulls.checks import follow_up
 from bot.features.upkeep.config_files.watcher import ConfigFileWatcher
 from bot.orchestrator.inputs import text_parsing
+from bot.state.views import list_parked_causes
 from tests.replica.bugs_harness import list_parked_reasons, plant_exception, retry_parked_events
 from tests.replica.harness import ReplicaHarness, build_test_policy
 
@@ -32,7 +35,7 @@ def test_a_bug_in_the_parser_parks_one_event_and_the_next_command_is_answered() 
 
     assert (list_parked_reasons(harness), measured(harness)) == (["ZeroDivisionError while gathering"], 1)
     assert len(harness.list_reply_texts("WAZAA#31")) == 1
-    assert [warning for warning in harness.warnings if "raised in planted" in warning]
+    assert re.search(r", at tests\.replica\.bugs_harness:\d+$", list_parked_causes(harness.state)[0].parked)
     assert not [warning for warning in harness.warnings if "somebody's words" in warning]
     retry_parked_events(harness)
     assert harness.list_links() == {("WAZAA#31", "depends-on", "WAZAA#30")}

@@ -29,7 +29,7 @@ pytestmark = pytest.mark.slow
 
 
 def parked(harness: ReplicaHarness) -> list[str]:
-    return [payload.reason for payload in harness.list_payloads() if isinstance(payload, Parked)]
+    return [payload.reason.partition(", at ")[0] for payload in harness.list_payloads() if isinstance(payload, Parked)]
 
 
 def test_all_events_are_handled_when_data_is_fetched_for_only_one_event_at_a_time() -> None:

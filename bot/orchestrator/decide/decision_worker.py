@@ -26,7 +26,7 @@ from bot.orchestrator.inputs.state_keys import list_inbound_keys
 from bot.orchestrator.inputs.text_limits import MIN_ITEMS_LOOKED_UP
 from bot.orchestrator.rules.ruleset import RULES_VERSION, decide
 from bot.orchestrator.runtime.context import WorkerContext
-from bot.orchestrator.runtime.failures import describe_error_location, describe_failure
+from bot.orchestrator.runtime.failures import describe_failure
 from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.record.entry import MAX_ENTRY_BYTES
 from bot.record.import_pages import PageListed
@@ -340,7 +340,7 @@ class DecisionWorker:
 
     async def _park(self, cause: str, reason: str, bug: Exception | None = None) -> Duration | None:
         """Warn of ``cause`` and log it as parked, so that it waits for a person."""
-        location = f" ({describe_error_location(bug)})" if bug else ""
+        location = " (a bug in ecos)" if bug else ""
         self._context.warn(f"parked {cause}: {reason}{location}; see `ecos parked`")
         await self._context.propose(Parked(cause, reason), cause)
         return None

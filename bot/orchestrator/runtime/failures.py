@@ -3,7 +3,7 @@
 from collections.abc import Awaitable, Callable
 from hashlib import sha256
 from itertools import count
-from traceback import extract_tb
+from traceback import walk_tb
 
 from bot.basics.vocabulary import Instant, IssueId, RepoId
 from bot.log.errors import Stopped
@@ -16,15 +16,19 @@ from bot.record.payload import Received
 def describe_failure(error: Exception, activity: str) -> str:
     """Return the reason to record for work that is parked because it raised ``error`` during ``activity``.
 
-    The reason lacks the error's message, which may quote somebody's text.
+    The reason names the place of the error, for a bug report. It lacks the message, which may quote somebody's text.
     """
-    return f"{type(error).__name__} while {activity}"
+    return f"{type(error).__name__} while {activity}, at {_locate_error(error)}"
 
 
-def describe_error_location(error: Exception) -> str:
-    """Return a phrase that names the function and line where ``error`` was raised, for a bug report."""
-    frame = extract_tb(error.__traceback__)[-1]
-    return f"a bug in ecos, raised in {frame.name}, line {frame.lineno}"
+def _locate_error(error: Exception) -> str:
+    """Return the module and line that raised ``error``. For a failed ``table[key]``, that is where it was written."""
+    places = [
+        f"{frame.f_globals['__name__']}:{line}"
+        for frame, line in walk_tb(error.__traceback__)
+        if frame.f_code.co_name != "__getitem__"
+    ]
+    return places[-1]
 
 
 def park_failed_work(
@@ -38,7 +42,7 @@ def park_failed_work(
     if failed not in context.inbounds.values():
         digest = sha256(codec.to_bytes(failed)).hexdigest()[:8]
         cause = f"failed:{context.state.applied_index}:{digest}"
-        context.warn(f"parked {cause}: {failed.reason} ({describe_error_location(error)}); see `ecos parked`")
+        context.warn(f"parked {cause}: {failed.reason} (a bug in ecos); see `ecos parked`")
         context.scheduler.start(context.propose(Received(failed), cause))
 
 
