@@ -87,6 +87,11 @@ def get_declined_crewai_path(folder: Path) -> Path:
     return folder / "declined-crewai.txt"
 
 
+def get_checked_conventions_path(folder: Path) -> Path:
+    """Return the path of the file with the ids of the repositories whose base and method `ecos up` has checked."""
+    return folder / "checked-conventions.txt"
+
+
 def get_settings_path(folder: Path) -> Path:
     """Return the path of the settings file that `ecos setup` writes."""
     return folder / "ecos.env"
@@ -137,6 +142,7 @@ def list_private_files(folder: Path) -> list[Path]:
         get_bot_address_path,
         get_dashboard_address_path,
         get_dashboard_memory_path,
+        get_checked_conventions_path,
         get_declined_crewai_path,
         get_notifications_path,
         get_settings_path,

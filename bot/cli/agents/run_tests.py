@@ -3,6 +3,7 @@
 import re
 from collections.abc import Mapping, Sequence
 from contextlib import AbstractAsyncContextManager
+from functools import partial
 
 import click
 
@@ -10,7 +11,8 @@ from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import RepoName
 from bot.cli.agents.repository_commands import changing, naming, trying
 from bot.cli.agents.runner_folder import locate_runner_folder
-from bot.cli.output.formatting import align_columns, print_safe_text
+from bot.cli.output.formatting import print_safe_text
+from bot.cli.output.questions import choose_rows, number_rows
 from bot.cli.terminal import Terminal, pass_settings
 from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth, refuse_token_redirect
@@ -22,7 +24,7 @@ from bot.runner.agents.profiles import (
     locate_accepted_tests,
 )
 from bot.runner.github.sender import RunnerGitHub
-from bot.runner.profiles.proposed_tests import ProposedTests, propose_tests
+from bot.runner.profiles.proposed_tests import ProposedTests, accept_commands, propose_tests
 from bot.runner.profiles.recorded import list_likely_profile_names, load_local_profile
 from bot.system.terminal import has_terminal
 
@@ -51,7 +53,8 @@ def tests_command(
     plans. It knows uv, pip, Poetry, npm, pnpm, yarn, bun, cargo, go, Pester, make, just, Task, tox and nox.
 
     A proposed command is run on agents' work only after you accept it, and only if the profile has no test command
-    for that repository. Commands that you have accepted earlier stay.
+    for that repository. You can accept all of them, or some by their numbers. Those that you have accepted earlier
+    stay.
 
     While the bot runs, accepted commands are tried on the base branch at once, and otherwise at their first use.
     A proposed command that has never worked makes no work wait.
@@ -70,9 +73,9 @@ def tests_command(
     problems = [*proposals.describe_gaps(), *proposals.settled.values()]
     if not proposals.steps:
         problems += proposals.notes
-    elif confirm_test_proposals(proposals, environment, accept=accept):
+    elif accepted := confirm_test_proposals(proposals, environment, accept=accept):
         # A profile's own commands are not what was accepted. A proposal that fails stops no work, so it is no error.
-        tried = [name for name in proposals.steps if all(row.takes_accepted_tests(name) for row in profiles)]
+        tried = [name for name in accepted if all(row.takes_accepted_tests(name) for row in profiles)]
         if tried:
             trying.try_saved_commands(environment, profiles[0].name if len(profiles) == 1 else "", tried)
     else:
@@ -95,14 +98,18 @@ def fetch_test_proposals(
     profiles: Sequence[AgentLaunchProfile],
 ) -> ProposedTests:
     """Propose commands for ``repositories``, and note which of ``profiles`` would not run them. Raises Outage."""
-
-    def open_github() -> AbstractAsyncContextManager[GitHub]:
-        settings = read_settings(environment, complete=False)
-        refuse_token_redirect(settings, terminal.environment)
-        auth = build_user_auth(settings.github_host, environment, terminal.redaction.add, "`ecos run tests`")
-        return RunnerGitHub(settings.github_api_url, auth)
-
+    open_github = partial(open_github_as_user, terminal, environment, "`ecos run tests`")
     return propose_tests(repositories, profiles, environment, open_github)
+
+
+def open_github_as_user(
+    terminal: Terminal, environment: Mapping[str, str], command: str
+) -> AbstractAsyncContextManager[GitHub]:
+    """Return a client with the user's token. Raises Misconfigured, which names ``command``, if there is none."""
+    settings = read_settings(environment, complete=False)
+    refuse_token_redirect(settings, terminal.environment)
+    auth = build_user_auth(settings.github_host, environment, terminal.redaction.add, command)
+    return RunnerGitHub(settings.github_api_url, auth)
 
 
 def load_likely_profiles(environment: Mapping[str, str]) -> list[AgentLaunchProfile]:
@@ -110,16 +117,17 @@ def load_likely_profiles(environment: Mapping[str, str]) -> list[AgentLaunchProf
     return [load_local_profile(name, folder, environment) for name in list_likely_profile_names(folder, environment)]
 
 
-def confirm_test_proposals(proposals: ProposedTests, environment: Mapping[str, str], *, accept: bool = False) -> bool:
-    """Show the proposed commands, and save them if the user accepts. Return whether they were saved."""
+def confirm_test_proposals(
+    proposals: ProposedTests, environment: Mapping[str, str], *, accept: bool = False
+) -> list[str]:
+    """Show the proposed commands, and save those that the user accepts. Return the repositories that got some."""
     print_safe_text("These commands would test an agent's work before it is pushed. They run the repository's code.")
+    commands = proposals.list_commands()
     rows = [
-        (f"  {name}", label, format_proposed_command(command))
-        for name, steps in proposals.steps.items()
-        for label, commands in (("set-up", steps.setup), ("test", steps.test))
-        for command in commands or ()
+        (row.repository, "set-up" if row.is_set_up else "test", format_proposed_command(row.command))
+        for row in commands
     ]
-    print_safe_text("\n".join((*align_columns(rows), *proposals.notes)))
+    print_safe_text("\n".join((*number_rows(rows), *proposals.notes)))
     accepted = load_accepted_tests(environment)
     if known := [name for name in proposals.steps if name.casefold() in accepted]:
         print_safe_text(f"They come after the commands that you have accepted for {', '.join(known)}.")
@@ -128,8 +136,10 @@ def confirm_test_proposals(proposals: ProposedTests, environment: Mapping[str, s
         "to test it with the other's unmerged changes, and to update the version that it requires once those are "
         "merged. No agent chooses the commands for that."
     )
-    if not (accept or (has_terminal() and click.confirm("Use them?", default=True))):
-        return False
-    proposals.accept(environment)
+    if not accept:
+        commands = choose_rows("Use them?", commands) if has_terminal() else []
+    if not commands:
+        return []
+    accept_commands(commands, environment)
     print_safe_text(f"Saved in {locate_accepted_tests(environment)}")
-    return True
+    return [*dict.fromkeys(row.repository for row in commands)]

@@ -42,10 +42,11 @@ def up_command(
     """Run the bot, your coding agent and the dashboard, until Ctrl-C. If they run already, open the dashboard.
 
     The first time, it sets ecos up as `ecos init` does, and asks for an agent, test commands and who writes drafts.
-    You can skip each of these. If the agent's settings name a gateway and a model, it proposes those for drafts.
-    A language model needs CrewAI, which it offers to install. With --yes, it installs that, chooses no model, accepts
-    no test command, and starts an agent only if --agent names one. Your GitHub token comes from GH_TOKEN,
-    GITHUB_TOKEN or `gh auth token`, and is not stored.
+    You can skip each of these. If most recent pull requests of a repository went into another branch or were squashed,
+    it proposes that base or method, once. If the agent's settings name a gateway and a model, it proposes those for
+    drafts. A language model needs CrewAI, which it offers to install. With --yes, it installs that, chooses no model,
+    accepts no test command, base or method, and starts an agent only if --agent names one. Your GitHub token comes from
+    GH_TOKEN, GITHUB_TOKEN or `gh auth token`, and is not stored.
     """
     if click.get_current_context().args:  # click's own error would repeat the secret
         raise click.UsageError(

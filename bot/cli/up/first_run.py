@@ -96,7 +96,7 @@ def _offer_test_commands(terminal: Terminal, repositories: list[RepoName], profi
         print_safe_text("\n".join(("", *gaps)))
     if proposals.steps:
         print_safe_text("")
-        if confirm_test_proposals(proposals, terminal.environment):
+        if accepted := confirm_test_proposals(proposals, terminal.environment):
             print_safe_text("Once ecos runs, it tries them on the base branches. You need not wait for that.")
-            return [*proposals.steps]
+            return accepted
     return []

@@ -14,6 +14,7 @@ from bot.cli.output.questions import prompt_until_valid
 from bot.cli.terminal import Terminal
 from bot.cli.up.agent import parse_agent_choice
 from bot.cli.up.bubblewrap import offer_bubblewrap
+from bot.cli.up.conventions.offer import offer_conventions
 from bot.cli.up.data_folder import is_set_up
 from bot.cli.up.drafts import ask_who_writes_drafts, find_agent_model
 from bot.cli.up.first_run import prepare_agent, prepare_reviewer
@@ -65,12 +66,15 @@ def prepare_start(
     model_settings = _validate_agent_and_model(terminal.load_settings(), agent, model)
     may_ask = has_terminal() and not options.yes
     notify_settings = _choose_notify_settings(terminal, notify, may_ask=may_ask)
-    if options.replace or not is_set_up(terminal.load_settings()):
+    is_policy_new = options.replace or not is_set_up(terminal.load_settings())
+    if is_policy_new:
         _run_init_steps(terminal, options)
     elif replace(options, yes=False) != Options(command="up"):
         print_safe_text("ecos is set up already, so the options of `ecos init` count only with --replace.")
     _save_model(terminal, model_settings)
     _save_and_apply_settings(terminal, notify_settings)
+    if not is_in_practice(terminal.environment):  # Before the test commands, which are proposed from the base.
+        offer_conventions(terminal, may_ask=may_ask, is_policy_new=is_policy_new)
     is_first_time = not terminal.load_settings().get(AGENT_VARIABLE)
     accepted: list[str] = []
     if agent or (may_ask and is_first_time):

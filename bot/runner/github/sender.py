@@ -19,7 +19,7 @@ from githubkit.throttling import LocalThrottler
 from bot.github.app_auth import UserAuth
 from bot.github.etags import EtagCache
 from bot.github.http import API_VERSION, decode_json, is_same_origin, remove_token
-from bot.github.port import Call, GitHubAnswer, NoAnswer, Outcome
+from bot.github.port import GRAPHQL_PATH, Call, GitHubAnswer, NoAnswer, Outcome
 from bot.github.watch import add_watchers
 from bot.runner.github.limit_gate import LimitGate
 from bot.system.network.clients import create_transport
@@ -102,10 +102,13 @@ class RunnerGitHub:
         headers = {"X-GitHub-Api-Version": API_VERSION, "Content-Type": "application/json"}
         if cached := self._etags.find_likely_answer(call, url):
             headers["If-None-Match"] = cached.etag
+        address = call.path
+        if call.path == GRAPHQL_PATH:
+            address = str(self._url).rstrip("/").removesuffix("/v3") + GRAPHQL_PATH
         try:
             response = await self._githubkit.arequest(
                 call.method,
-                call.path,
+                address,
                 params=call.query or None,
                 # ASCII escapes can contain even a lone surrogate, for which UTF-8 would raise.
                 content=None if call.body is None else json.dumps(dict(call.body)),

@@ -27,12 +27,22 @@ from bot.runner.agents.usable_programs import is_program_usable
 from bot.runner.github.pulls import UnreadableRepository
 from bot.runner.profiles.command_proposals import fetch_proposal
 from bot.runner_api.preflight import PreflightObstacle, Problem
+from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.proposals.selection import CommandList, Selection
 from bot.toolchains.suites.task_files import PRE_COMMIT_FILE
 
 _MAX_NAMED_PLACES = 10
 
 GitHubOpener = Callable[[], AbstractAsyncContextManager[GitHub]]
+
+
+@dataclass(frozen=True, slots=True)
+class ProposedCommand:
+    """One command that a person can accept or leave out."""
+
+    repository: str
+    command: ProjectCommand
+    is_set_up: bool
 
 
 @dataclass(slots=True)
@@ -60,10 +70,25 @@ class ProposedTests:
             )
         return sentences
 
+    def list_commands(self) -> list[ProposedCommand]:
+        return [
+            ProposedCommand(name, command, is_set_up)
+            for name, steps in self.steps.items()
+            for is_set_up, commands in ((True, steps.setup), (False, steps.test))
+            for command in commands or ()
+        ]
+
     def accept(self, environment: Mapping[str, str]) -> None:
-        """Add the proposed commands to the accepted ones. Raises Misconfigured."""
-        for name, steps in self.steps.items():
-            add_accepted_commands(name, steps, environment)
+        """Add all proposed commands to the accepted ones. Raises Misconfigured."""
+        accept_commands(self.list_commands(), environment)
+
+
+def accept_commands(commands: Sequence[ProposedCommand], environment: Mapping[str, str]) -> None:
+    """Add ``commands`` to the accepted ones of their repositories. Raises Misconfigured."""
+    for name in dict.fromkeys(row.repository for row in commands):
+        setup = tuple(row.command for row in commands if row.repository == name and row.is_set_up)
+        test = tuple(row.command for row in commands if row.repository == name and not row.is_set_up)
+        add_accepted_commands(name, RepositorySteps(setup or None, test or None), environment)
 
 
 def propose_tests(

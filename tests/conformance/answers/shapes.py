@@ -105,6 +105,7 @@ UNRECORDED = find_shapes(
     "github.changes:_EditedText",
     "github.feedback:_ReviewThread",
     "github.files.tree:_Blob",
+    "github.merged_pulls:_Repository",
     "github.own.attribution:_LastBodyEdit",
     "github.writes.single_call:_MutationResponse",
     # Other routes

@@ -1,7 +1,11 @@
-"""Sets a key in the policy file, as ecos offers to do on a laptop for merges and for tests of pull requests."""
+"""Sets keys in the policy file, as ecos offers to do on a laptop. The running bot follows the file."""
 
 import re
+import sys
+from collections.abc import Callable, Mapping
 from pathlib import Path
+
+import yaml
 
 from bot.basics.errors import Misconfigured
 from bot.config.plain_text import NotTextError, decode_text
@@ -13,15 +17,53 @@ def turn_on_merging(file: Path) -> None:
 
 
 def set_policy_flag(file: Path, key: str, *, is_on: bool) -> None:
-    """Set ``key`` in ``file``, and keep the rest. The running bot follows the file. Raises Misconfigured."""
+    """Set ``key`` in ``file``, and keep the rest. Raises Misconfigured."""
     line = f"{key}: {str(is_on).lower()}"
-    manual_hint = f"add `{line}` to {file} yourself"
+
+    def set_line(text: str) -> str:
+        text, count = re.subn(rf"(?m)^{key}[ \t]*:[^#\n]*?(?=[ \t]*(?:#|$))", line, text)
+        return text if count else f"{text.rstrip()}\n{line}\n"
+
+    _edit_policy(file, set_line, line)
+
+
+def add_policy_entries(file: Path, entries: Mapping[str, dict[str, str]]) -> None:
+    """Add entries to the mapping under each key in ``file``, and keep the rest. Raises Misconfigured."""
+
+    def add_all(text: str) -> str:
+        for key, added in entries.items():
+            text = _add_entries(text, key, added)
+        return text
+
+    _edit_policy(file, add_all, _format_in_one_line(dict(entries)))
+
+
+def _add_entries(text: str, key: str, added: dict[str, str]) -> str:
+    root = yaml.compose(text, yaml.SafeLoader)
+    pairs = root.value if isinstance(root, yaml.MappingNode) else ()
+    value = next((value for name, value in pairs if name.value == key), None)
+    if value is None:
+        return f"{text.rstrip()}\n\n{yaml.safe_dump({key: added}, allow_unicode=True)}"
+    start = value.start_mark.index
+    if not (isinstance(value, yaml.MappingNode) and value.value):  # The key is there, but empty.
+        return f"{text[:start].rstrip(' ')} {{{_format_in_one_line(added)}}}{text[value.end_mark.index :]}"
+    first_key = value.value[0][0].start_mark
+    separator = ", " if value.flow_style else "\n" + " " * first_key.column
+    inserted = "".join(_format_in_one_line({name: entry}) + separator for name, entry in added.items())
+    return text[: first_key.index] + inserted + text[first_key.index :]
+
+
+def _format_in_one_line(mapping: dict[str, str] | dict[str, dict[str, str]]) -> str:
+    """Format the entries of ``mapping`` as YAML, without the braces around them."""
+    return yaml.safe_dump(mapping, default_flow_style=True, allow_unicode=True, width=sys.maxsize).strip()[1:-1]
+
+
+def _edit_policy(file: Path, edit: Callable[[str], str], addition: str) -> None:
+    """Change the text of ``file`` if the result is a valid policy. Otherwise ask the user to make the ``addition``."""
+    manual_hint = f"add `{addition}` to {file} yourself"
     try:
         original_bytes = file.read_bytes()
-        text, count = re.subn(rf"(?m)^{key}[ \t]*:[^#\n]*?(?=[ \t]*(?:#|$))", line, decode_text(original_bytes))
-        if not count:
-            text = f"{text.rstrip()}\n{line}\n"
-        file.write_text(text, "utf-8", newline="\r\n" if b"\r" in original_bytes else "\n")
+        file.write_text(edit(decode_text(original_bytes)), "utf-8", newline="\r\n" if b"\r" in original_bytes else "\n")
         try:
             read_policy(file)
         except Misconfigured:
@@ -29,5 +71,7 @@ def set_policy_flag(file: Path, key: str, *, is_on: bool) -> None:
             raise Misconfigured(f"the policy cannot take another line: {manual_hint}") from None
     except NotTextError:
         raise Misconfigured(f"the policy is no plain text: {manual_hint}") from None
+    except yaml.YAMLError:
+        raise Misconfigured(f"the policy cannot take another line: {manual_hint}") from None
     except OSError as error:
         raise Misconfigured(f"the policy cannot be changed ({error.strerror}): {manual_hint}") from None

@@ -1,4 +1,4 @@
-"""Of GitHub's GraphQL API, only three mutations, editors, threads and files. Its errors have the status 200."""
+"""Of GitHub's GraphQL API, only three mutations and four queries. Its errors have the status 200."""
 
 import re
 from base64 import urlsafe_b64decode
@@ -10,11 +10,13 @@ from bot.lab.sandbox.caller import AsInstallation
 from bot.lab.sandbox.changes.branches import delete_branch
 from bot.lab.sandbox.changes.code import mark_ready
 from bot.lab.sandbox.changes.comments import minimize_comment
-from bot.lab.sandbox.model.commits import found
-from bot.lab.sandbox.model.records import Comment, Issue, Ref, Stamp
+from bot.lab.sandbox.model.commits import found, tip_of
+from bot.lab.sandbox.model.records import Comment, Issue, Ref, Repository, Stamp
 from bot.lab.sandbox.model.refusal import Refusal
+from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.commit import NO_COMMIT
 from bot.lab.sandbox.shapes.json import Json
+from bot.lab.sandbox.shapes.pull import branch_of
 from bot.lab.sandbox.shapes.timestamps import iso
 from bot.lab.sandbox.shapes.user import node_id
 from bot.record.comment import CommentKind, make_comment_id, split_comment_id
@@ -40,6 +42,16 @@ _FILES = re.compile(
     r"query\(\$owner:String!,\$name:String!(?:,\$f\d+:String!)+\)\{repository\(owner:\$owner,name:\$name\)"
     r"\{(?:(f\d+):object\(expression:\$\1\)\{\.\.\.onBlob\{textisTruncated\}\})+\}\}"
 )
+_HISTORIES = re.compile(
+    r"query\((?:\$owner\d+:String!,\$name\d+:String!,?)+\)"
+    r"\{(?:r(\d+):repository\(owner:\$owner\1,name:\$name\1\)\{\.\.\.history\})+\}"
+    + re.escape(
+        "fragmenthistoryonRepository{defaultBranchRef{name}mergeCommitAllowedsquashMergeAllowed"
+        "pullRequests(states:MERGED,first:20,orderBy:{field:CREATED_AT,direction:DESC}){nodes{"
+        "baseRefNamebaseRef{name}headRefNameisCrossRepositoryauthor{__typename}"
+        "mergeCommit{messageparents(first:1){totalCount}}commits(last:1){nodes{commit{message}}}}}}"
+    )
+)
 _MOST_TEXT = 512_000
 """Bytes of a file after which GitHub cuts its text."""
 _COMMENTS = {"IC": CommentKind.COMMENT, "PRR": CommentKind.REVIEW, "PRRC": CommentKind.REVIEW_COMMENT}
@@ -57,11 +69,14 @@ def answer(call: Call) -> Outcome:
         return _delete_ref(call, variables)
     if _FILES.fullmatch(query) and isinstance(variables, dict):
         return _show_files(call, variables)
+    if _HISTORIES.fullmatch(query) and isinstance(variables, dict):
+        return _show_histories(call, variables)
     if not _MINIMIZE.fullmatch(query) or not isinstance(variables, dict):
         raise Refusal(
             422,
             "Of GraphQL, the sandbox has only minimizeComment as OUTDATED, "
-            "markPullRequestReadyForReview, updateRefs that deletes one branch, editors, threads and files",
+            "markPullRequestReadyForReview, updateRefs that deletes one branch, editors, threads, files "
+            "and merged pull requests",
         )
     store, node = call.store, variables.get("id")
     one = next((one for one in store.comments.values() if node_id("IC", one.id) == node), None)
@@ -125,6 +140,48 @@ def _show_files(call: Call, variables: dict[str, str]) -> Outcome:
         entry = commit.tree.get(path) if commit else None
         files[name] = None if entry is None or entry.is_submodule else _describe_blob(entry.content)
     return Outcome(200, {"data": {"repository": dict(sorted(files.items()))}})
+
+
+def _show_histories(call: Call, variables: dict[str, str]) -> Outcome:
+    """Give the merged pull requests of each repository. One that the caller cannot see is null, with an error."""
+    data: Json = {}
+    errors = []
+    for index in range(len(variables) // 2):
+        alias = f"r{index}"
+        repo = call.store.repository_named(RepoName(variables[f"owner{index}"], variables[f"name{index}"]))
+        if repo is None or not can_see(call.store, call.caller, repo):
+            data[alias] = None
+            errors.append({"type": "NOT_FOUND", "path": [alias], "message": "Could not resolve to a Repository"})
+        else:
+            data[alias] = _describe_history(call.store, repo)
+    return Outcome(200, {"data": data} | ({"errors": errors} if errors else {}))
+
+
+def _describe_history(store: Store, repo: Repository) -> Json:
+    merged = [pull for pull in store.issues.values() if pull.at.repo == repo.id and pull.merged_at is not None]
+    merged.sort(key=lambda pull: (pull.created_at, pull.at.number), reverse=True)
+    return {
+        "defaultBranchRef": {"name": repo.default_branch},
+        "mergeCommitAllowed": "merge" in repo.merge_methods,
+        "squashMergeAllowed": "squash" in repo.merge_methods,
+        "pullRequests": {"nodes": [_describe_merged_pull(store, pull) for pull in merged[:20]]},
+    }
+
+
+def _describe_merged_pull(store: Store, pull: Issue) -> Json:
+    branch = branch_of(pull)
+    merge = store.commits[branch.merged or branch.head]
+    # Without real git, the model keeps only the first parent of a merge commit.
+    has_two_parents = merge.merges or merge.message.startswith("Merge pull request #")
+    return {
+        "baseRefName": branch.into,
+        "baseRef": {"name": branch.into} if tip_of(store, Ref(pull.at.repo, branch.into)) else None,
+        "headRefName": branch.ref.name,
+        "isCrossRepository": branch.fork,
+        "author": {"__typename": store.users[pull.author].kind},
+        "mergeCommit": {"message": merge.message, "parents": {"totalCount": 2 if has_two_parents else 1}},
+        "commits": {"nodes": [{"commit": {"message": store.commits[branch.head].message}}]},
+    }
 
 
 def _describe_blob(content: bytes) -> Json:
