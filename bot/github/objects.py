@@ -289,12 +289,29 @@ class PullBranch(GitHubCommit):
     """The repository of the branch, or None once a fork is deleted."""
 
 
+class StackBase(GitHubShape):
+    ref: str = ""
+
+
+class PullStack(GitHubShape):
+    """One of GitHub's own stacks of pull requests."""
+
+    base: StackBase | None = None
+    """The branch into which all of them go."""
+
+
 class Pull(GitHubItem):
     head: PullBranch | None = None
     base: PullBranch | None = None
     merged_by: GitHubAccount | None = None
-    stack: object = None
-    """What GitHub says of its stack, if it is in one of GitHub's own."""
+    stack: PullStack | None = None
+
+    @property
+    def base_name(self) -> str:
+        """The name of its base. A merged pull request of a stack has gone into the stack's, whatever its own is."""
+        if self.merged_at and self.stack and self.stack.base and self.stack.base.ref:
+            return self.stack.base.ref
+        return self.base.ref if self.base else ""
 
     def extract_branches(self, repository: BranchRepository | None = None) -> Branches | None:
         """Return the pull request's branches as the log stores them, or None if the default branch is not known.
@@ -307,7 +324,7 @@ class Pull(GitHubItem):
         if not (base and base.ref and head and repository and repository.default_branch):
             return None
         return Branches.from_names(
-            None if base.ref == repository.default_branch else base.ref,
+            None if self.base_name == repository.default_branch else self.base_name,
             head.ref if head.repo and head.repo.id == repository.id else None,
             to_instant(self.merged_at) if self.merged_at else Instant(0),
             find_issue_number_in_branch(head.ref or ""),

@@ -27,14 +27,14 @@ async def fetch_pull_branches(send: Send, installation: InstallationId, ref: Iss
     pull = parse_if_present(await send(Call(installation, "GET", f"{path}/{ref.number}")), Pull, subject)
     if pull is None or pull.base is None or (branches := pull.extract_branches()) is None:
         return None
-    branches_to_visit = [pull.base.ref] if pull.merged_at else []
+    branches_to_visit = [pull.base_name] if pull.merged_at else []
     for branch in islice(branches_to_visit, MAX_SIDE_BRANCHES):
         if not branches.base:
             break
         query = (("state", "closed"), ("head", f"{ref.repo.owner}:{branch}"), ("per_page", "100"))
         closed = parse_answer(await send(Call(installation, "GET", path, query)), list[Pull], subject)
         merges = [
-            (merge, closed_pull.base.ref)
+            (merge, closed_pull.base_name)
             for closed_pull in closed
             if closed_pull.base and (merge := closed_pull.extract_branches())
         ]

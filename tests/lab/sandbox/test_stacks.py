@@ -55,6 +55,15 @@ def test_person_merges_a_pull_request_with_those_below_it(world: World, anna: Cl
         (True, "main"),
         (False, "main"),
     ]
+    assert pulls[0]["merge_commit_sha"] == pulls[1]["merge_commit_sha"]
+
+
+def test_squash_of_a_stack_makes_a_commit_for_each_pull_request(world: World, anna: Client) -> None:
+    world.act(acts.StackPull("anna", WAZAA, TOP), START)
+
+    world.act(acts.MergePull("anna", WAZAA, TOP, squash=True), START)
+
+    assert len({show(anna, number)["merge_commit_sha"] for number in NUMBERS} - {None}) == 3
 
 
 @pytest.mark.usefixtures("anna")

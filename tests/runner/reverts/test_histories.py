@@ -1,64 +1,17 @@
 """A person's pull request is taken back whole and alone, however and wherever it has reached its base."""
 
-from contextlib import asynccontextmanager
-from dataclasses import replace
-
 import pytest
 
 from bot.basics.errors import UserMistake
-from bot.basics.vocabulary import RepoName
 from bot.features.agents.reverts.operations import LIST_REVERT
 from bot.features.agents.reverts.tools.arguments import ListRevert
-from bot.lab.runs.lab import USER, shop
+from bot.lab.runs.lab import USER
 from bot.lab.sandbox import acts
-from bot.record.reverts import REVERT_PROFILE
 from bot.runner.agents.profile_keys import RepositorySteps
-from bot.runner.agents.profiles import load_script
-from bot.runner_api.operations import ENROLL
-from bot.runner_api.runs import Enroll
 from tests.runner.git.origin import commit_files, run_git_command
-from tests.runner.machine import open_machine
-from tests.runner.pins.harness import PinnedPlan
-from tests.runner.reverts.harness import MergedPlan
+from tests.runner.reverts.repository_harness import API, open_repository
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
-
-API = RepoName("shop", "api")
-
-
-class Repository(MergedPlan):
-    """``shop/api`` without tests, in which a person opens the pull requests."""
-
-    async def open_pull(self, branch, *versions, start="main", base="main"):
-        """Push a commit for each of ``versions``, and return the number of their pull request."""
-        checkout = await self.plan.clone("api", start)
-        for files in versions:
-            commit_files(checkout, files)
-        await self.lab.push_as_person("api", checkout, f"HEAD:refs/heads/{branch}")
-        return self.lab.act(acts.OpenPull(USER, API, branch, head=branch, base=base)).number
-
-    async def merge(self, number):
-        self.lab.skip(2_000)
-        self.lab.act(acts.MergePull(USER, API, number))
-        await self.lab.stage.rest()
-
-    async def revert(self, item):
-        """Return the branch of the revert's pull request, and what that changes."""
-        await self.request_revert(item)
-        assert await self.run_reverts() == ["pull-request"]
-        branch = max(self.lab.stage.world.store.issues.values(), key=lambda issue: issue.id).branch
-        return branch.into, self.plan.run_git("api", "diff", "--name-status", branch.into, branch.head).split()
-
-
-@asynccontextmanager
-async def open_repository(tmp_path, **options):
-    async with open_machine(tmp_path / "lab", shop("api", **options)) as machine:
-        machine.lab.person.merges = False
-        await machine.parts.bot.call(ENROLL, Enroll(REVERT_PROFILE))
-        machine.parts = replace(machine.parts, profile=load_script(REVERT_PROFILE, {"XDG_CONFIG_HOME": str(tmp_path)}))
-        repository = Repository(PinnedPlan(machine, None, tmp_path), machine, {})
-        await repository.plan.push("api", {"old.txt": "old\n"})
-        yield repository
 
 
 @pytest.mark.parametrize("method", ["merge", "squash", "rebase"])
@@ -156,3 +109,22 @@ async def test_example_comes_back_although_the_local_file_is_a_copy_of_it(tmp_pa
         await repository.merge(number)
 
         assert await repository.revert(f"shop/api#{number}") == ("main", ["M", ".env.example"])
+
+
+async def test_stack_with_one_merge_commit_goes_only_as_a_whole(tmp_path):
+    async with open_repository(tmp_path) as repository:
+        lower = await repository.open_pull("lower", {"a.txt": "1\n"})
+        upper = await repository.open_pull("upper", {"b.txt": "1\n"}, start="lower", base="lower")
+        repository.lab.act(acts.StackPull(USER, API, upper))
+        await repository.merge(upper)
+
+        for number in (lower, upper):
+            with pytest.raises(UserMistake, match="Cannot be taken back alone"):
+                await repository.request_revert(f"shop/api#{number}")
+
+        plan = repository.lab.open("api", "A plan", f"## Sub-issues\n\n- #{lower}\n- #{upper}")
+        await repository.lab.stage.rest()
+        preview = await repository.reverter.parts.bot.call(LIST_REVERT, ListRevert(plan))
+        assert sorted(preview.pull_requests) == [f"shop/api#{lower}", f"shop/api#{upper}"]
+        assert "Cannot be taken back" not in " ".join(preview.sentences)
+        assert await repository.revert(plan) == ("main", ["D", "a.txt", "D", "b.txt"])

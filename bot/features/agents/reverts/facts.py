@@ -40,6 +40,8 @@ class StayReason(StrEnum):
     OTHER_BASE = "other-base"
     """The revert's pull request in that repository goes into another branch."""
     UNKNOWN_COMMITS = "unknown-commits"
+    SHARED_MERGE = "shared-merge"
+    """Its merge commit is also that of a pull request that is not taken back, as in a stack."""
     CLOSED_REPOSITORY = "closed-repository"
     """Its repository can get no issue, or no pull request."""
 
@@ -65,7 +67,7 @@ class RepositoryRevert:
     other_branch: str = ""
     """The base or the default branch, if it has the work too, and the revert goes into the other."""
     may_have_more_tags: bool = False
-    """Whether GitHub has listed too few commits or tags to tell that ``tags`` are all."""
+    """Whether GitHub has listed too few commits or tags, or none, to tell that ``tags`` are all."""
 
     def list_pulls(self) -> list[IssueId]:
         return [IssueId(self.repo, number) for number in self.task.list_pull_numbers()]

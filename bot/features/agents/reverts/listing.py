@@ -3,7 +3,7 @@
 from collections.abc import Callable, Collection, Sequence
 
 from bot.basics.frozen import replace
-from bot.basics.vocabulary import IssueId, ItemState, RepoId
+from bot.basics.vocabulary import IssueId, IssueRef, ItemState, RepoId
 from bot.features.agents.proposals.names import can_file_issues
 from bot.features.agents.reverts import reverted_work
 from bot.features.agents.reverts.facts import (
@@ -17,7 +17,9 @@ from bot.features.agents.reverts.facts import (
 from bot.features.agents.reverts.merged_change import (
     fetch_commits_with_work,
     fetch_merged_change,
+    fetch_pulls_of_merge,
     fetch_tags_of_commits,
+    is_known_to_have_merge,
 )
 from bot.features.agents.runs.drops.plan_effects import RightsLookup
 from bot.features.pulls.merging.remote.remote_repository import (
@@ -27,7 +29,7 @@ from bot.features.pulls.merging.remote.remote_repository import (
     find_remote_repository,
 )
 from bot.github import reader
-from bot.github.objects import GitHubRepository
+from bot.github.objects import GitHubItem, GitHubRepository
 from bot.github.pulls import Send
 from bot.orchestrator.say.merged_work import find_work
 from bot.record.reverts import MergedChange, RevertTask
@@ -123,12 +125,19 @@ class _RevertLister:
         stacked = [pull for pull in pulls if pull not in landed]
         reasons = {pull.number: StayReason.SIDE_BRANCH for pull in stacked}
         base = landed[0].base_name if landed else ""
-        changes = []
+        changes: list[MergedChange] = []
         for pull in landed:
+            if any(pull.number in change.carried for change in changes):
+                continue
+            sharing = await fetch_pulls_of_merge(remote, pull)
+            members = [other for other in landed if other.number in sharing]
             if pull.base_name != base:
                 reasons[pull.number] = StayReason.OTHER_BASE
+            elif len(members) < len(sharing):
+                reasons[pull.number] = StayReason.SHARED_MERGE
             elif change := await fetch_merged_change(remote, pull):
-                changes.append(replace(change, carried=list_carried_pulls(pull, stacked)))
+                others = sharing.union(*(list_carried_pulls(member, stacked) for member in members)) - {pull.number}
+                changes.append(replace(change, carried=tuple(sorted(others))))
             else:
                 reasons[pull.number] = StayReason.UNKNOWN_COMMITS
         carried = {number for change in changes for number in change.carried}
@@ -145,17 +154,30 @@ class _RevertLister:
         task = RevertTask(base, tuple(changes))
         pulls = [IssueId(repo, number) for number in task.list_pull_numbers()]
         issues = reverted_work.list_issues_of_pulls(pulls, self._item, self._work)
+        issues = [issue for issue in issues if not await self._is_reopened_on_github(issue)]
         other = await self._fetch_other_branch(repo, remote, base)
         in_base = await fetch_commits_with_work(remote, changes[-1], base)
         in_other = await fetch_commits_with_work(remote, changes[-1], other) if other else None
+        if in_other and not in_other.names:
+            has_work = not in_other.is_complete and await is_known_to_have_merge(remote, changes[-1], other)
+            other = other if has_work else ""
         tags = await fetch_tags_of_commits(remote, (in_base, in_other) if in_other else (in_base,))
         return RepositoryRevert(
             repo,
             replace(task, issues=tuple(issues)),
             tags=tuple(sorted(tags.names)),
-            other_branch=other if in_other and in_other.names else "",
+            other_branch=other,
             may_have_more_tags=not tags.is_complete,
         )
+
+    async def _is_reopened_on_github(self, issue: IssueId) -> bool:
+        """Return whether GitHub shows ``issue`` as reopened. ecos has no record of that from before its import."""
+        remote = find_remote_repository(issue.repo, self._state, self._send)
+        if remote is None or not has_state(issue, ItemState.OPEN, self._state):
+            return False
+        call = reader.build_item_call(remote.installation, IssueRef(remote.name, issue.number))
+        shown = reader.parse_if_present(await self._send(call), GitHubItem, "an item")
+        return shown is not None and shown.state_reason == "reopened"
 
     async def _fetch_other_branch(self, repo: RepoId, remote: RemoteRepository, branch: str) -> str:
         """Fetch the name of the base if ``branch`` is the default branch, and the reverse; "" if they are one."""

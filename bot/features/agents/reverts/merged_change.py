@@ -4,7 +4,9 @@ The branch of the pull request may be deleted, so only the ids of commits are us
 """
 
 from collections.abc import Collection, Sequence
+from contextlib import suppress
 
+from bot.basics.errors import Outage
 from bot.basics.frozen import dataclass
 from bot.features.pulls.merging.remote.remote_repository import MergeablePull, RemoteRepository
 from bot.github import reader
@@ -33,6 +35,9 @@ class FoundNames:
     """Whether there are no others. GitHub lists only so many."""
 
 
+_UNKNOWN_NAMES = FoundNames(frozenset(), is_complete=False)
+
+
 async def fetch_merged_change(remote: RemoteRepository, pull: MergeablePull) -> MergedChange | None:
     """Fetch the commits of the base before and after the merge of ``pull``. Return None if that cannot be told."""
     after = pull.merge_commit_sha or ""
@@ -52,6 +57,24 @@ async def fetch_merged_change(remote: RemoteRepository, pull: MergeablePull) -> 
     return MergedChange(pull.number, before=history[count - 1].parents[0].sha, after=after)
 
 
+async def fetch_pulls_of_merge(remote: RemoteRepository, pull: MergeablePull) -> set[int]:
+    """Fetch the numbers of ``pull`` and of all that have the same merge commit, as those of a stack may."""
+
+    async def fetch_sharing(commit: str) -> set[int]:
+        pulls = await _fetch_pulls_of_commit(remote, commit)
+        return {other.number for other in pulls if other.merged_at and other.merge_commit_sha == pull.merge_commit_sha}
+
+    numbers = {pull.number}
+    if pull.merge_commit_sha:
+        numbers |= await fetch_sharing(pull.merge_commit_sha)
+    if pull.stack:  # For a merge commit, GitHub may name only one of its pull requests.
+        for commit in await _fetch_first_parent_history(remote, pull.head_commit):
+            if not (sharing := await fetch_sharing(commit.sha)):
+                break
+            numbers |= sharing
+    return numbers
+
+
 async def _count_pushed_commits(remote: RemoteRepository, pull: MergeablePull, history: list[ComparedCommit]) -> int:
     """Count the commits by which a person has fast-forwarded the base, or return 0 if they cannot be told apart."""
     for count, commit in enumerate(history):
@@ -64,10 +87,12 @@ async def _count_pushed_commits(remote: RemoteRepository, pull: MergeablePull, h
 
 async def _count_rewritten_commits(remote: RemoteRepository, pull: MergeablePull, history: list[ComparedCommit]) -> int:
     """Count the commits that a squash or a rebase has made. A rebase keeps messages, and may leave commits out."""
-    own = await _fetch_comparison(remote, history[0].sha, pull.head_commit)
+    call = _build_list_call(remote, f"pulls/{pull.number}/commits")
+    own = reader.parse_if_present(await remote.send(call), list[ComparedCommit], "commits")
     if own is None:
         return 0
-    messages = [commit.commit.message for commit in own.commits if len(commit.parents) == 1]
+    in_base = {commit.sha for commit in history}
+    messages = [commit.commit.message for commit in own if len(commit.parents) == 1 and commit.sha not in in_base]
     count = count_replayed_commits(messages, [commit.commit.message for commit in history])
     for position in range(1, count):
         # A pull request that was stacked on another has that one's commits too, which the base got before.
@@ -90,7 +115,11 @@ def count_replayed_commits(own_messages: Sequence[str], base_messages: Sequence[
 
 async def fetch_commits_with_work(remote: RemoteRepository, change: MergedChange, branch: str) -> FoundNames:
     """Fetch the commits of ``branch`` that have the merge of ``change``. There are none if it lacks that merge."""
-    since = await _fetch_comparison(remote, change.after, branch)
+    call = comparison.build_comparison_call(remote.installation, remote.name, change.after, branch)
+    try:
+        since = reader.parse_if_present(await remote.send(call), CommitComparison, "a diff")
+    except Outage:  # GitHub gives up on a large diff, with 422, a server error or no answer.
+        return _UNKNOWN_NAMES
     if since is None or since.merge_base_commit is None or since.merge_base_commit.sha != change.after:
         return FoundNames(frozenset(), is_complete=True)
 
@@ -100,6 +129,13 @@ async def fetch_commits_with_work(remote: RemoteRepository, change: MergedChange
     # Beyond a gap in GitHub's list, a commit may as well be from a branch that began before the merge.
     commits = frozenset({change.after, *find_reachable(change.after, list_children)})
     return FoundNames(commits, is_complete=since.total_commits <= len(since.commits))
+
+
+async def is_known_to_have_merge(remote: RemoteRepository, change: MergedChange, branch: str) -> bool:
+    """Return whether GitHub says that ``branch`` has the merge of ``change``. If so, it need not compute a diff."""
+    with suppress(Outage):
+        return await remote.fetch_merge_base(branch, change.after) == change.after
+    return False
 
 
 async def fetch_tags_of_commits(remote: RemoteRepository, found: Collection[FoundNames]) -> FoundNames:
@@ -126,11 +162,6 @@ async def _fetch_first_parent_history(remote: RemoteRepository, newest: str) -> 
 async def _fetch_pulls_of_commit(remote: RemoteRepository, commit: str) -> list[MergeablePull]:
     call = _build_list_call(remote, f"commits/{reader.quote_path_segment(commit)}/pulls")
     return reader.parse_if_present(await remote.send(call), list[MergeablePull], "pull requests") or []
-
-
-async def _fetch_comparison(remote: RemoteRepository, base: str, head: str) -> CommitComparison | None:
-    call = comparison.build_comparison_call(remote.installation, remote.name, base, head)
-    return reader.parse_if_present(await remote.send(call), CommitComparison, "a diff")
 
 
 def _build_list_call(remote: RemoteRepository, path: str, *query: tuple[str, str]) -> Call:

@@ -2,7 +2,7 @@
 
 from collections.abc import Collection, Iterable, Sequence
 
-from bot.basics.vocabulary import IssueId, ItemKind, RepoId
+from bot.basics.vocabulary import IssueId, ItemKind, ItemState, RepoId
 from bot.features.agents.reverts.facts import RevertList, StayingPull, StayReason
 from bot.orchestrator.say.merged_work import find_work, is_merged
 from bot.orchestrator.say.reverts import PullRevert, find_pull_revert, find_revert_plan
@@ -70,9 +70,14 @@ def list_issues_of_pulls(pulls: Iterable[IssueId], item: IssueId, work: WorkMode
 
 
 def select_undone_issues(issues: Iterable[IssueId], leaving: Collection[IssueId], work: WorkModel) -> list[IssueId]:
-    """Select those of ``issues`` that have no merged or open work, once the ``leaving`` pull requests are reverted."""
+    """Select those of ``issues`` that have no merged or open work, once the ``leaving`` pull requests are reverted.
+
+    One that a person has reopened is still wanted, and so are its plans.
+    """
     state = work.state
-    parts_by_issue = {issue: find_work(issue, work) for issue in issues if issue in state.items}
+    parts_by_issue = {
+        issue: find_work(issue, work) for issue in issues if issue in state.items and not _is_reopened(issue, state)
+    }
 
     def has_other_pull(parts: set[IssueId]) -> bool:
         pulls = (part for part in parts if is_pull_request(part, work) and part not in leaving)
@@ -85,6 +90,12 @@ def select_undone_issues(issues: Iterable[IssueId], leaving: Collection[IssueId]
         if not is_dropped(issue, state)
         if not any(is_open(part, state) for part in parts_by_issue[issue].difference(candidates, leaving))
     )
+
+
+def _is_reopened(issue: IssueId, state: State) -> bool:
+    snapshot = state.items[issue]
+    has_changed_state = issue in state.state_changed_at or state.in_state_since.get(issue, 0) > snapshot.created_at
+    return snapshot.state is ItemState.OPEN and has_changed_state
 
 
 def list_items_to_reopen(issue: IssueId, work: WorkModel) -> list[IssueId]:

@@ -5,10 +5,11 @@ from dataclasses import replace
 
 from bot.basics.vocabulary import Instant, IssueId
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind, Happening
-from bot.lab.sandbox.changes.code import MergeOptions, merge_pull
+from bot.lab.sandbox.changes.code import MergeOptions, close_named, merge_pull
 from bot.lab.sandbox.changes.issues import change_base
 from bot.lab.sandbox.changes.tell import about_item
-from bot.lab.sandbox.model.records import Issue, Ref
+from bot.lab.sandbox.model.commits import is_default
+from bot.lab.sandbox.model.records import Issue, Ref, Stamp
 from bot.lab.sandbox.model.refusal import invalid, unfit
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.shapes.pull import branch_of
@@ -37,7 +38,10 @@ def dissolve_stack(store: Store, by: By, pull: Issue) -> Change:
 
 
 def merge_stack(store: Store, by: By, pull: Issue, now: Instant, options: MergeOptions) -> Change:
-    """Merge ``pull`` after those below it. The next one above it gets their base. Raises Refusal."""
+    """Merge ``pull`` with those below it. The next one above it gets their base. Raises Refusal.
+
+    A squash or a rebase takes them one by one. Otherwise they share one merge commit.
+    """
     if not pull.open:
         raise invalid("PullRequest", "state")
     pulls = _list_open_pulls(store, pull)
@@ -47,11 +51,28 @@ def merge_stack(store: Store, by: By, pull: Issue, now: Instant, options: MergeO
     for position, member in enumerate(pulls[: merged_count + 1]):
         change = change_base(store, by, store.issues[member.at], now, base)
         happenings += change.happened
-        if position < merged_count:
+        if member.at == pull.at or (position < merged_count and options.method != "merge"):
             change = merge_pull(change.store, by, change.store.issues[member.at], now, options)
             happenings += change.happened
         store = change.store
+    for member in pulls[:merged_count]:
+        if store.issues[member.at].merged_at is None:
+            store, happened = _share_merge(store, Stamp(by.user, now), store.issues[member.at], store.issues[pull.at])
+            happenings += happened
     return Change(store, _build_effect("issue-merged", store, by, pull), happenings)
+
+
+def _share_merge(store: Store, stamp: Stamp, lower: Issue, top: Issue) -> tuple[Store, tuple[Happening, ...]]:
+    """Mark ``lower`` as merged by the merge commit of ``top``, which has brought its commits."""
+    branch = replace(branch_of(lower), merged=branch_of(top).merged)
+    now = stamp.at
+    after = replace(lower, open=False, closed_at=now, closed_by=stamp.by, merged_at=now, updated_at=now, branch=branch)
+    store = store.with_issue(after)
+    happenings = about_item(store, after, "closed", stamp.by)
+    if not is_default(store, Ref(lower.at.repo, branch.into)):
+        return store, happenings
+    store, closings = close_named(store, stamp, after, ())
+    return store, happenings + closings
 
 
 def _list_open_pulls(store: Store, pull: Issue) -> list[Issue]:

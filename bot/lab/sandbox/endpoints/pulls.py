@@ -19,6 +19,7 @@ from bot.lab.sandbox.model.refusal import Refusal, invalid, not_found
 from bot.lab.sandbox.paging import paged
 from bot.lab.sandbox.shapes.commit import rest_commit
 from bot.lab.sandbox.shapes.diff import list_changed_files
+from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.pull import branch_of, listed_pull, pull_request
 from bot.lab.sandbox.shapes.repository import api_url, web_url
 from bot.lab.sandbox.shapes.user import simple_user
@@ -35,7 +36,14 @@ def list_commits(call: Call) -> Outcome:
     """The commits that the base lacked, oldest first."""
     store, branch = call.store, branch_of(pull_at(call))
     commits = sort_oldest_first(store, ancestry(store, branch.head) - ancestry(store, branch.base))
-    return paged(call, commits, lambda sha: rest_commit(store, call.repo, sha))
+    address = f"{api_url(store, call.repo)}/commits"
+
+    def describe(sha: str) -> Json:
+        parents = filter(None, (store.commits[sha].parent, store.commits[sha].merges))
+        links = [{"sha": parent, "url": f"{address}/{parent}"} for parent in parents]
+        return rest_commit(store, call.repo, sha) | {"parents": links}
+
+    return paged(call, commits, describe)
 
 
 def show(call: Call) -> Outcome:

@@ -7,6 +7,7 @@ from bot.basics.vocabulary import RepoName
 from bot.features.agents.reverts.merged_change import (
     fetch_commits_with_work,
     fetch_merged_change,
+    fetch_pulls_of_merge,
     fetch_tags_of_commits,
 )
 from bot.features.pulls.merging.remote.remote_repository import MergeablePull, RemoteRepository
@@ -42,11 +43,13 @@ async def find_start(pull, history, pulls_by_commit, own_commits=()):
     """Return the letter of the base's commit before the merge of ``pull``, or None."""
 
     async def send(call):
+        if call.path.endswith("/pulls/7/commits"):
+            return GitHubAnswer(200, body=[*own_commits])
         if call.path.endswith("/commits"):
             return GitHubAnswer(200, body=history)
         if call.path.endswith("/pulls"):
             return GitHubAnswer(200, body=pulls_by_commit.get(call.path.split("/")[-2][0], []))
-        return GitHubAnswer(200, body={"total_commits": len(own_commits), "commits": [*own_commits]})
+        return GitHubAnswer(422)  # A comparison may be too large.
 
     remote = RemoteRepository(send, 1, RepoName("acme", "api"))
     change = await fetch_merged_change(remote, msgspec.convert(pull, MergeablePull))
@@ -97,3 +100,36 @@ async def test_tag_of_a_branch_without_the_work_is_never_named_and_a_cut_list_is
     tags = await fetch_tags_of_commits(remote, [commits])
 
     assert (tags.names, tags.is_complete) == ({"with"}, is_complete)
+
+
+async def test_rebase_does_not_take_its_own_commit_that_was_pushed_to_the_base_before():
+    history = [describe_commit("c", "b", "Upper"), describe_commit("b", "a", "Lower"), describe_commit("a", "0")]
+    own_commits = [history[1], describe_commit("e", "b", "Upper")]
+
+    assert await find_start(describe_pull(7, head="e", merge="c"), history, {}, own_commits) == "b"
+
+
+@pytest.mark.parametrize(("lower_merge", "numbers"), [("c", {6, 7}), ("f", {7})])
+async def test_lower_pull_request_of_a_stack_is_found_although_the_merge_commit_names_only_the_top(
+    lower_merge, numbers
+):
+    top = describe_pull(7, head="e", merge="c") | {"stack": {"base": {"ref": "main"}}}
+    pulls_by_commit = {"c": [top], "e": [top], "d": [describe_pull(6, head="d", merge=lower_merge)], "a": []}
+
+    async def send(call):
+        if call.path.endswith("/pulls"):
+            return GitHubAnswer(200, body=pulls_by_commit[call.path.split("/")[-2][0]])
+        return GitHubAnswer(200, body=[describe_commit(*letters) for letters in ("ed", "da", "a0")])
+
+    remote = RemoteRepository(send, 1, RepoName("acme", "api"))
+
+    assert await fetch_pulls_of_merge(remote, msgspec.convert(top, MergeablePull)) == numbers
+
+
+@pytest.mark.parametrize(("merged_at", "base"), [(TIME, "main"), (None, "lower")])
+def test_pull_request_of_a_stack_has_the_base_of_its_stack_once_it_is_merged(merged_at, base):
+    own_base = {"ref": "lower", "sha": name_commit("d"), "repo": {"id": 1, "default_branch": "main"}}
+    fields = {"merged_at": merged_at, "base": own_base, "stack": {"base": {"ref": "main"}}}
+    pull = msgspec.convert(describe_pull(7, head="e", merge="c") | fields, MergeablePull)
+
+    assert (pull.base_name, pull.is_for_default_branch) == (base, base == "main")

@@ -49,10 +49,6 @@ class MergeablePull(Pull):
         return self.head.sha if self.head else ""
 
     @property
-    def base_name(self) -> str:
-        return self.base.ref if self.base else ""
-
-    @property
     def is_from_own_repository(self) -> bool:
         branches = self.extract_branches()
         return branches is not None and bool(branches.head)
