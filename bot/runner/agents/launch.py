@@ -21,9 +21,9 @@ from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.agents.settings_secrets import refuse_unreadable_settings
 from bot.runner.agents.source_variables import has_password, is_source_variable
 from bot.runner.agents.unattended import build_unattended_variables
-from bot.runner.agents.variables.gathering import gather_user_variables
+from bot.runner.agents.variables.gathering import gather_command_variables, gather_user_variables
 from bot.runner.agents.variables.installer_settings import iter_source_files
-from bot.runner.agents.variables.rule import Grant, Recipient, grant_variables
+from bot.runner.agents.variables.rule import Grant, Recipient, UserVariables, grant_variables
 from bot.runner.agents.variables.source_paths import list_source_paths
 from bot.system.places import (
     append_current_folder,
@@ -234,7 +234,7 @@ class LaunchJob:
         name = self.expand_command(self.profile.command, agent=True)[0]
         if self.profile.wrapper and not self.profile.bubblewrap:  # A container has programs of its own.
             return f"{name}, inside the wrapper {started_program}"
-        path = self._locate_program(name, os.get_exec_path(self.build_environment(agent=False)))
+        path = self._locate_program(name, self._list_program_folders(agent=True))
         return f"{path}, inside bubblewrap" if self.profile.bubblewrap else path
 
     def describe_test_commands(self) -> list[str]:
@@ -281,7 +281,7 @@ class LaunchJob:
     def resolve_program(self, command: Command, *, agent: bool = False) -> Command:
         """Return ``command`` with the name of its program replaced by the program's path. Raises CannotStart."""
         name = "".join(command[:1])
-        folders = os.get_exec_path(self.build_environment(agent=False))
+        folders = self._list_program_folders(agent=agent)
         if self.profile.bubblewrap and name == bubblewrap.PROGRAM:
             return self._resolve_in_bubblewrap(command[1:], folders, agent=agent)
         program = self._locate_program(name, folders)
@@ -297,6 +297,11 @@ class LaunchJob:
                 "and quotes from it, or name the program that the batch file starts"
             )
         return program, *arguments
+
+    def _list_program_folders(self, *, agent: bool) -> list[str]:
+        # A script is not looked for on the PATH that its agent has for the tests.
+        job = replace(self, profile=replace(self.profile, predecessor=None)) if agent else self
+        return os.get_exec_path(job.build_environment(agent=False))
 
     def _locate_program(self, name: str, folders: Sequence[str]) -> str:
         """Return the path of the program ``name``, in one of ``folders`` or in the repository. Raises CannotStart."""
@@ -342,14 +347,18 @@ class LaunchJob:
             return {name: value for name, value in variables.items() if not bubblewrap.is_loader_variable(name)}
         return variables
 
+    def gather_variables(self, *, agent: bool) -> UserVariables:
+        """Return the user's variables for the agent, or else for the commands, with their placeholders filled in."""
+        gather = gather_user_variables if agent else gather_command_variables
+        user = gather(self.profile, self.environment, self.repository)
+        return replace(user, written={name: self._expand_placeholders(text) for name, text in user.written.items()})
+
     def grant_variables(self, *, agent: bool) -> Grant:
         """Return which of the user's variables the agent gets, or else the job's command."""
-        user = gather_user_variables(self.profile, self.environment, self.repository)
-        written = {name: self._expand_placeholders(text) for name, text in user.written.items()}
         recipient = Recipient(
             is_agent=agent, own_variables=dict(self.command_variables), runs_foreign_code=bool(self.withheld_variables)
         )
-        return grant_variables(replace(user, written=written), recipient)
+        return grant_variables(self.gather_variables(agent=agent), recipient)
 
     def refuse_lost_sources(self, *, agent: bool) -> None:
         """Raise CannotStart if an installer would miss a package source, and so take a namesake from elsewhere."""
@@ -477,8 +486,7 @@ class LaunchJob:
         """Return what a program needs inside bubblewrap. No variable that a repository has stated counts."""
         profile = self.profile
         listed = profile.bubblewrap or SharedPaths()
-        own_variables = {name: self._expand_placeholders(text) for name, text in profile.environment.items()}
-        variables = {**self.environment, **own_variables}
+        variables = {**self.environment, **self.gather_variables(agent=agent).written}
         words = [*profile.list_written_words(self.repository), *(profile.command + profile.arguments if agent else ())]
         certificates = (variables.get(name, "") for name in environment.CERTIFICATE_VARIABLES)
         # The folder of the profiles is private as a whole, but a script that lies there is meant to run.

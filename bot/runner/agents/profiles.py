@@ -180,6 +180,11 @@ class AgentLaunchProfile:
         candidates = (steps.local_files for steps in self._list_steps(repository))
         return next((files for files in candidates if files is not None), inherited)
 
+    def find_agent_of_commands(self, repository: str) -> AgentLaunchProfile | None:
+        """Return the agent with whose variables this script runs the set-up and the tests of ``repository``."""
+        lacks_own_tests = replace(self, predecessor=None).takes_accepted_tests(repository)
+        return self.predecessor if self.is_built_in or (self.script and lacks_own_tests) else None
+
     def lacks_tests(self, repository: str) -> bool:
         """Return whether the user has neither given ``repository`` a test command nor said that it has none."""
         return all(steps.test is None for steps in self._list_steps(repository))
@@ -322,6 +327,8 @@ def _share_tests(script: AgentLaunchProfile, agent: AgentLaunchProfile) -> Agent
     would_leave_container = bool(agent.wrapper) and script.has_default_bubblewrap
     if agent.script or (agent.has_wrapper and not script.has_wrapper) or would_leave_container:
         return script
+    if script.timeout == AgentLaunchProfile.timeout and not script.test:
+        script = replace(script, timeout=max(script.timeout, agent.timeout))
     return replace(script, predecessor=agent, siblings=script.siblings or agent.siblings)
 
 

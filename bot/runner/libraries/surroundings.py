@@ -78,7 +78,8 @@ class Surroundings:
         files_outside = (
             job.workspace.parent / path.removeprefix("../") for path in link.files if path.startswith("../")
         )
-        has_ssh = "GIT_SSH_COMMAND" in (*job.profile.environment, *job.profile.variables)
+        user = job.gather_variables(agent=False)
+        has_ssh = "GIT_SSH_COMMAND" in (*user.written, *user.listed)
         redirection = self.dependencies.plan_redirection(job.workspace, has_ssh=has_ssh)
         return replace(
             job,

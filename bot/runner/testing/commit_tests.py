@@ -188,7 +188,7 @@ class CommitTester:
 
 def _leave_out_caches(job: launch.LaunchJob) -> launch.LaunchJob:
     """Return ``job`` with the variables that keep its installers from their caches."""
-    profile = job.profile
-    names = (*profile.variables, *profile.environment)
-    variables = build_cacheless_variables(job.workspace, profile.setup_commands_for(job.repository), names)
+    user = job.gather_variables(agent=False)
+    names = (*user.listed, *user.written)
+    variables = build_cacheless_variables(job.workspace, job.profile.setup_commands_for(job.repository), names)
     return replace(job, link=replace(job.link, variables={**job.link.variables, **variables}))

@@ -168,6 +168,67 @@ def test_reviewer_fallback_and_scripts_get_the_listed_sources_and_no_other_varia
         assert (profile.variables, profile.environment) == ((token,), {"GOPROXY": INDEX})
 
 
+AGENT_WITH_VARIABLES = {
+    "test": ["pytest"],
+    "variables": ["GATE", "OPENAI_API_KEY", "DB_PASSWORD"],
+    "environment": {"MODE": "practice", "PATH": "{workspace}/bin"},
+    "timeout": "2h",
+}
+SCRIPT = {"script": True, "command": ["sh"]}
+
+
+def build_script_job(home, name, settings, agent=AGENT_WITH_VARIABLES):
+    shell = {"GATE": KEY, "OPENAI_API_KEY": KEY[::-1], "DB_PASSWORD": "plum-orchard", "MODE": "shell"}
+    profiles = json.dumps({"kilo": agent} | ({name: settings} if settings else {}))
+    job = build_job(home, "kilo", {}, shell, {KILO_FILE: KILO_SETTINGS, ".config/ecos/profiles.yml": profiles})
+    return replace(job, profile=load_profile(name, job.profile.file, {"ECOS_AGENT": "kilo"}))
+
+
+@pytest.mark.parametrize(
+    ("name", "settings", "expected"),
+    [
+        ("ecos-revert", {}, {"MODE": "practice", "DB_PASSWORD": "plum-orchard"}),
+        ("ecos-copy", {}, {"MODE": "practice", "DB_PASSWORD": "plum-orchard"}),
+        ("ecos-revert", {"test": ["true"]}, {"MODE": "practice", "DB_PASSWORD": "plum-orchard"}),
+        ("ecos-revert", {"environment": {"MODE": "own"}}, {"MODE": "own", "DB_PASSWORD": "plum-orchard"}),
+        ("ecos-revert", {"variables": ["MODE", "GATE"]}, {"MODE": "shell", "DB_PASSWORD": "plum-orchard", "GATE": KEY}),
+        ("policy", SCRIPT, {"MODE": "practice", "DB_PASSWORD": "plum-orchard"}),
+        ("policy", SCRIPT | {"test": ["true"]}, {}),
+    ],
+)
+def test_commands_of_a_script_get_the_variables_of_its_agent_but_not_its_keys(tmp_path, name, settings, expected):
+    variables = build_script_job(tmp_path, name, settings).build_environment(agent=False)
+
+    assert {
+        name: variables[name] for name in ("MODE", *AGENT_WITH_VARIABLES["variables"]) if name in variables
+    } == expected
+
+
+def test_script_itself_gets_none_of_the_variables_of_its_agent(tmp_path):
+    job = build_script_job(tmp_path, "policy", SCRIPT)
+
+    assert job.build_environment(agent=True).keys().isdisjoint(("MODE", *AGENT_WITH_VARIABLES["variables"]))
+    assert job.build_environment(agent=False)["PATH"] == f"{job.workspace}/bin"
+    assert job.resolve_agent_command()
+
+
+def test_revert_has_the_timeout_of_its_agent_and_withholds_its_secrets_from_foreign_code(tmp_path):
+    job = build_script_job(tmp_path, "ecos-revert", {})
+
+    assert job.profile.timeout == 7200
+    assert list_secret_variables(job.profile, job.environment, job.repository) == ["DB_PASSWORD"]
+    assert "plum" not in job.secrets.mask("plum-orchard")
+
+
+def test_revert_gives_a_key_to_the_test_that_names_it(tmp_path):
+    test = [{"run": ["pytest"], "environment": {"LIVE_KEY": "$GATE"}}]
+    job = build_script_job(tmp_path, "ecos-revert", {}, AGENT_WITH_VARIABLES | {"test": test})
+
+    (command,) = job.profile.test_commands_for(job.repository)
+
+    assert job.prepare_for(command).build_environment(agent=False)["LIVE_KEY"] == KEY
+
+
 def test_container_gets_the_names_of_sources_with_their_files_and_not_the_agents_key(tmp_path):
     shell = {"PIP_CONFIG_FILE": str(tmp_path / "pip.conf"), "npm_config_@acme:registry": INDEX, "OPENAI_API_KEY": KEY}
     job = build_job(tmp_path, "kilo", {"wrapper": CONTAINER}, shell, {"pip.conf": f"index-url = {INDEX}"})

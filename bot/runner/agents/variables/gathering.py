@@ -44,9 +44,34 @@ def gather_user_variables(profile: AgentLaunchProfile, shell: Mapping[str, str],
     )
 
 
+def gather_command_variables(profile: AgentLaunchProfile, shell: Mapping[str, str], repository: str) -> UserVariables:
+    """Return the input of the rule for the set-up, links, pins and tests of ``repository``.
+
+    A script that runs its agent's commands runs them with that agent's variables, except those that it names itself.
+    """
+    own = gather_user_variables(profile, shell, repository)
+    agent = profile.find_agent_of_commands(repository)
+    if agent is None:
+        return own
+    inherited = gather_user_variables(agent, shell, repository)
+    own_names = {name.upper() for name in (*own.listed, *own.written)}
+
+    def is_inherited(name: str) -> bool:
+        return name.upper() not in own_names
+
+    written = {name: text for name, text in inherited.written.items() if is_inherited(name)}
+    return replace(
+        own,
+        shell={**inherited.shell, **own.shell},
+        listed=(*own.listed, *filter(is_inherited, inherited.listed)),
+        written={**written, **own.written},
+        agent_keys={*own.agent_keys, *filter(is_inherited, inherited.agent_keys)},
+    )
+
+
 def list_secret_variables(profile: AgentLaunchProfile, shell: Mapping[str, str], repository: str) -> list[str]:
     """List the variables that a run in ``repository`` must do without if it has another person's commits."""
-    user = gather_user_variables(profile, shell, repository)
+    user = gather_command_variables(profile, shell, repository)
     commands = (*profile.setup_commands_for(repository), *profile.test_commands_for(repository))
     recipients = (
         Recipient(own_variables=dict(variables), runs_foreign_code=True)
@@ -71,7 +96,7 @@ def list_granted_secrets(profile: AgentLaunchProfile, shell: Mapping[str, str]) 
 
 def list_command_conditions(profile: AgentLaunchProfile, shell: Mapping[str, str], repository: str) -> list[object]:
     """List the user's variables on which the result of the set-up and the tests of ``repository`` may depend."""
-    user = gather_user_variables(profile, shell, repository)
+    user = gather_command_variables(profile, shell, repository)
     recipients = (Recipient(), Recipient(own_variables=dict(sorted(user.written_for_commands))))
     return [sorted(grant_variables(user, recipient).variables.items()) for recipient in recipients]
 
