@@ -11,6 +11,7 @@ from bot.record.proof import UnpublishedChange
 from bot.runner.agents import known_secrets, launch
 from bot.runner.agents.local_sources import read_local_files
 from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.agents.summary import SummaryStore
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
@@ -171,6 +172,7 @@ class RunnerParts:
         kept_work: KeptWork | None = None,
         old_failures: str = "",
         new_failures: str = "",
+        set_up_failure: SetUpFailure | None = None,
     ) -> str:
         files = self.folder.get_issue_files(job.item)
         saved = files.read_saved_attempt()
@@ -186,6 +188,8 @@ class RunnerParts:
             must_pass=self.profile.tests_first,
             old_failures=old_failures,
             new_failures=new_failures,
+            set_up_failure=set_up_failure.detail + set_up_failure.cause if set_up_failure else "",
+            set_up_output=set_up_failure.output if set_up_failure else "",
             is_persons_pull=job.is_persons_pull,
             conflicts=conflicts,
             kept_work=kept_work,

@@ -296,6 +296,7 @@ class AgentStage:
             kept_work=KeptWork(workspace.start_commit, kept_paths) if kept_paths else None,
             old_failures=await self._tester.describe_old_failures(workspace),
             new_failures=new_failures,
+            set_up_failure=self._tester.set_up_failure,
         )
         self._files.update_attempt(
             before=workspace.commit,

@@ -292,10 +292,9 @@ class AttemptExecutor:
             await self._branch_lock.release()
         surroundings = await self._tester.place_surroundings(workspace)
         starts_program = not self._parts.profile.is_built_in  # The tests have a set-up of their own.
-        if starts_program and (failure := await self._tester.set_up_workspace(workspace, surroundings)):
-            if failure.ending in NOT_STARTED_ENDINGS:
-                return failure
-            self._save_result(failure)
+        failure = await self._tester.set_up_workspace(workspace, surroundings) if starts_program else None
+        if failure and failure.ending in NOT_STARTED_ENDINGS:  # Any other is the work's, which the agent can mend.
+            return failure
         if self._script:
             return await self._script.run(workspace, surroundings, await context)
         return await self._agent.run(workspace, surroundings, await context, conflicts)

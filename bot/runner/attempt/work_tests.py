@@ -70,6 +70,8 @@ class WorkTester:
         is_retest = "dependency-changed" in claim.job.needs_repair
         self._siblings = SiblingFetcher(parts, claim.job.repository, merges_bases=is_retest)
         self._persons_failures: dict[str, AttemptResult | None] = {}
+        self.set_up_failure: SetUpFailure | None = None
+        """What has ended the workspace's last set-up early, so that packages and links may be missing."""
 
     async def place_surroundings(self, workspace: Workspace) -> Surroundings:
         """Fetch what the workspace's files need of other repositories, and put the siblings beside it."""
@@ -94,9 +96,11 @@ class WorkTester:
     async def set_up_workspace(self, workspace: Workspace, surroundings: Surroundings) -> AttemptResult | None:
         """Place the local files, and run the set-up and the links if that is due. Return a result if that fails."""
         job = self.build_launch_job(workspace, surroundings)
+        # This comes first, since other local files make the workspace forget its link.
+        unplaced = await workspace.place_local_files(self._blame.get_base(workspace).local_files)
         await workspace.write_dependency_files(surroundings.served_copies, job.link.files)
-        failure = None
-        if unplaced := await workspace.place_local_files(self._blame.get_base(workspace).local_files):
+        self.set_up_failure = failure = None
+        if unplaced:
             failure = describe_unplaced_file(unplaced)
             add_to_log(job.log, f"--- {failure.output}")
         elif workspace.needs_setup and job.setup_commands:
@@ -104,6 +108,7 @@ class WorkTester:
             failure = await self._run_set_up(workspace, surroundings, job)
         if failure is None:
             return None
+        self.set_up_failure = failure
         return await self._blame.judge_set_up(workspace, failure, surroundings.files) or _blame_set_up(failure)
 
     async def _run_set_up(
@@ -116,9 +121,14 @@ class WorkTester:
             except BuildFailed as error:
                 return error.failure
         await workspace.begin_set_up()
-        failure = (await run_set_up(job, surroundings)).failure
-        await (workspace.undo_set_up() if failure else workspace.finish_set_up())
-        return failure
+        set_up = await run_set_up(job, surroundings)
+        if set_up.failure:
+            await workspace.undo_set_up()
+        else:
+            await workspace.finish_set_up(must_run_again=set_up.lacks_links)
+        if set_up.lacks_links:
+            self.set_up_failure = set_up.unproven_failures[-1]
+        return set_up.failure
 
     async def describe_old_failures(self, workspace: Workspace) -> str:
         """Say what is known to fail before the work and need not pass, and why it fails. Nothing is run."""

@@ -105,6 +105,11 @@ _LAST_ATTEMPT_SECTION = """\
 
 It failed: {failure}.
 """
+_SET_UP_FAILURE_SECTION = """\
+## The set-up of this workspace
+
+It has not finished, so packages may be missing: {failure}. The tests begin with the same set-up.
+"""
 _OLD_FAILURES_SECTION = """\
 ## What fails already
 
@@ -216,6 +221,9 @@ class AttemptSituation:
     """The names of what is known to fail before the work, and the output that says why."""
     new_failures: str = ""
     """The same for what a person's pull request has broken."""
+    set_up_failure: str = ""
+    """Why the workspace's set-up has ended early, just before this start."""
+    set_up_output: str = ""
     is_persons_pull: bool = False
     conflicts: Sequence[str] = ()
     kept_work: KeptWork | None = None
@@ -346,9 +354,13 @@ def _list_answers(entries: Sequence[QuestionEntry], *, with_questions: bool) -> 
 
 def _render_workspace_sections(situation: AttemptSituation) -> Iterator[str]:
     if situation.siblings:
-        yield render_siblings_section(situation.siblings)
+        yield render_siblings_section(situation.siblings, is_set_up=not situation.set_up_failure)
     if situation.local_files:
         yield _LOCAL_FILES_SECTION.format(paths=", ".join(f"`{path}`" for path in situation.local_files))
+    if situation.set_up_failure:
+        yield _SET_UP_FAILURE_SECTION.format(failure=situation.set_up_failure)
+    if situation.set_up_output:
+        yield format_block_quote(situation.set_up_output)
     if situation.unpublished:
         yield render_unpublished_section(situation.unpublished)
     if situation.has_changed_dependency:

@@ -8,7 +8,7 @@ from bot.basics.vocabulary import RepoName, Visibility
 from bot.lab.runs.lab import TOKEN, USER
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
-from bot.runner.agents.profile_keys import SharedPaths
+from bot.runner.agents.profile_keys import RepositorySteps, SharedPaths
 from tests.runner.agents.jobs import skip_without_bubblewrap
 from tests.runner.pins.harness import (
     APP_ISSUE,
@@ -49,6 +49,22 @@ async def test_agent_works_with_the_stand_in_which_is_named_but_never_published(
         }
         files = [path for path in plan.machine.parts.folder.root.rglob("*") if path.is_file()]
         assert [path for path in files if TOKEN.encode() in path.read_bytes()] == []
+
+
+@pytest.mark.parametrize("kit", [UvKit, pytest.param(NpmKit, marks=pytest.mark.long)])
+async def test_workspace_with_a_local_file_has_its_stand_in(tmp_path, kit):
+    source = tmp_path / "web.env"
+    source.write_text("MODE=practice\n")
+    async with open_pinned_plan(tmp_path, kit) as plan:
+        plan.machine.configure(repositories={"shop/web": RepositorySteps(local_files={".env": str(source)})})
+        plan.run_after_agent(f"test -f .env && {' '.join(plan.kit.test[0])} && touch '{tmp_path}/passed'")
+
+        assert await plan.run_once() == ["pull-request", "pull-request"]
+
+        [prompt] = plan.read_prompts()
+        assert (tmp_path / "passed").exists()
+        assert "ecos has linked it" in prompt
+        assert "failed" not in prompt.partition("## Other repositories")[2]
 
 
 @pytest.mark.long

@@ -199,7 +199,11 @@ class MendingChance:
         self._summary.begin_turn(self._job.turn, continues_work=True)
         await self._tester.set_up_workspace(workspace, surroundings)
         prompt = self._parts.build_prompt(
-            self._job, context, workspace.base, siblings=surroundings.describe_for_agent()
+            self._job,
+            context,
+            workspace.base,
+            siblings=surroundings.describe_for_agent(),
+            set_up_failure=self._tester.set_up_failure,
         )
         prompt += complaints.render_task() + _SUMMARY_TEMPLATE.format(summary=format_block_quote(summary))
         job = self._claim.begin_mending(self._tester.build_launch_job(workspace, surroundings))

@@ -252,7 +252,7 @@ def _render_names(remark: str, names: Sequence[str], name_count: int = 0) -> Ite
 
 def _render_change_sections(material: ReviewMaterial) -> Iterator[str]:
     if material.siblings:
-        yield render_siblings_section(material.siblings)
+        yield render_siblings_section(material.siblings, is_set_up=material.is_set_up)
     if material.reset_files:
         yield _RESET_FILES_SECTION
         yield format_block_quote("\n".join(material.reset_files))

@@ -109,8 +109,8 @@ class SetUpSteps(RemovalSteps):
             await tree.check_out(self.commit_to_set_up, clean=False)
             self._untracked_before_set_up = {*await tree.list_untracked(), *await tree.list_untracked("--ignored")}
 
-    async def finish_set_up(self) -> None:
-        """Record that the set-up has succeeded.
+    async def finish_set_up(self, *, must_run_again: bool = False) -> None:
+        """Record that the set-up has ended without a failure that stops the work.
 
         The files that it has added stay, and git ignores them. Its changes to other files are undone.
         """
@@ -125,7 +125,7 @@ class SetUpSteps(RemovalSteps):
             self._record.submodule_heads = await tree.read_submodule_heads()
             self._record.unpublished.set_up_ended_ns = time.time_ns()
             self._record.local_files = digest_placed_files(self.path, self._record.local_files)
-            self._record.set_up = True
+            self._record.set_up = not must_run_again
             await rebasing.mark_conflicts_in_index(tree, self._record)
             self._save_record(busy=False)
 
