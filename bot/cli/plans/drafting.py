@@ -33,7 +33,7 @@ from bot.config.variables import NO_AGENT, is_in_practice
 from bot.features.agents.proposals.texts import TEXTS as SPLIT_TEXTS
 from bot.features.agents.proposals.texts import EmptyPlanClosed
 from bot.features.plans.drafts.commands import Docs
-from bot.features.plans.drafts.inbounds import CrewReported, make_report_cause
+from bot.features.plans.drafts.inbounds import CrewReported
 from bot.features.plans.drafts.messages import DraftingConfirmed
 from bot.features.plans.drafts.research.bibliography import TEXTS
 from bot.features.plans.drafts.research.references import find_references, find_unparsed_entries
@@ -46,6 +46,7 @@ from bot.orchestrator.say import replies
 from bot.orchestrator.why.cause_history import did_decision_take_effect, read_cause_events
 from bot.record import action
 from bot.record.draft import BibliographyCheckOutcome, BibliographyPapersChecked, CrewFault
+from bot.record.draft_keys import make_report_cause
 from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import Inbound
 from bot.record.payload import Decided, Received

@@ -25,7 +25,7 @@ from bot.commands.catalogue import get_command_spec
 from bot.config.settings import Settings, build_github_web_url
 from bot.crews.port import Crews
 from bot.features.plans.drafts.commands import Docs
-from bot.features.plans.drafts.inbounds import CrewReported, make_report_cause
+from bot.features.plans.drafts.inbounds import CrewReported
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.features.plans.drafts.texts import describe_activity
 from bot.features.plans.drafts.writers.draft_runner import DraftRunner
@@ -35,6 +35,7 @@ from bot.features.plans.drafts.writers.theory_runner import TheoryRunner
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.why.cause_history import read_cause_events
 from bot.record.draft import CrewFault, DraftPurpose, ModelUsage
+from bot.record.draft_keys import make_report_cause
 from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.payload import Received
 from bot.text.mentions import ItemMention

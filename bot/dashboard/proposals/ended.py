@@ -10,11 +10,12 @@ from bot.dashboard.proposals.typed_input import TypedInput
 from bot.dashboard.submitting import format_item_path
 from bot.dashboard.translation import message
 from bot.features.plans.drafts.handlers import APPROVAL_PERMISSION
-from bot.features.plans.drafts.inbounds import BRIEF_STEP, CrewReported, CrewStepped, make_report_cause, make_step_cause
+from bot.features.plans.drafts.inbounds import BRIEF_STEP, CrewReported, CrewStepped, make_step_cause
 from bot.features.plans.drafts.table import list_open_drafts
 from bot.features.plans.drafts.texts import explain_crew_fault
 from bot.orchestrator.why.cause_history import read_cause_events
 from bot.record.draft import CrewFault, DraftPurpose
+from bot.record.draft_keys import make_report_cause
 from bot.record.inbound import Inbound
 from bot.record.payload import Received
 

@@ -21,6 +21,7 @@ from bot.github.reader import (
 )
 from bot.orchestrator.sync.repository_import import ImportedInbound, RepositoryImport, build_import_source
 from bot.record.comment import CommentKind, split_comment_id
+from bot.record.draft_keys import make_report_cause, read_draft_id
 from bot.record.inbound import CommentDeleted, ItemChange, ItemDeleted, ItemTransferred, ItemWritten
 from bot.record.link import Origin
 from bot.record.text import Place
@@ -138,12 +139,19 @@ def list_comments_to_check(repo_import: RepositoryImport, item: IssueId) -> set[
     origins = state.origins_of.get(item, ())
     comments = {origin.comment for origin in origins if state.statements[origin].text is not None}
     if not repo_import.is_scan:
-        comments |= {
-            *repo_import.context.history.find_stored_comments(item),
-            find_maintained_comment(item, state) or CommentId(0),
-        }
+        comments |= {*_list_stored_comments(repo_import, item), find_maintained_comment(item, state) or CommentId(0)}
         comments |= {question.comment} if (question := find_open_question(item, state)) else set()
     return {comment for comment in comments if comment and split_comment_id(comment)[0] is not CommentKind.REVIEW}
+
+
+def _list_stored_comments(repo_import: RepositoryImport, item: IssueId) -> list[CommentId]:
+    """List the comments of ``item`` whose texts are stored, without the made-up ones that hold a draft's notes."""
+    history = repo_import.context.history
+    return [
+        comment
+        for comment in history.find_stored_comments(item)
+        if comment > 0 or not history.find_entries_by_key(make_report_cause(read_draft_id(comment)))
+    ]
 
 
 async def confirm_deleted_comments(

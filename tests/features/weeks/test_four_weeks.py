@@ -12,12 +12,12 @@ import pytest
 from bot.basics.vocabulary import FOREVER, IssueRef
 from bot.cli.checkup.leftovers import check_leftovers
 from bot.features.plans.drafts.handlers import make_draft_id
-from bot.features.plans.drafts.inbounds import make_report_cause
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.github.writes.marker import build_reply_marker, find_marker
 from bot.lab.sandbox import acts
 from bot.record.action import make_action_id
 from bot.record.draft import PROPOSAL_EXPIRY
+from bot.record.draft_keys import make_report_cause
 from bot.record.observed import LATE_COMMAND_AGE, MAX_COMMAND_AGE
 from bot.state.maintained_aspects import find_maintained_comment
 from tests.features.weeks.laptop import HIDDEN_REPOSITORY, PLANS

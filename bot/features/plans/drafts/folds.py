@@ -21,7 +21,7 @@ from bot.features.plans.drafts.facts import (
 )
 from bot.features.plans.drafts.messages import DraftProposed
 from bot.features.plans.drafts.purposes import get_purpose_definition
-from bot.features.plans.drafts.session_quotes import list_sessions_awaiting_draft, make_notes_place
+from bot.features.plans.drafts.session_quotes import list_sessions_awaiting_draft
 from bot.features.plans.drafts.spending import charge_draft
 from bot.features.plans.drafts.table import (
     HANDLED_SESSIONS,
@@ -39,6 +39,7 @@ from bot.features.plans.drafts.table import (
 from bot.features.plans.drafts.writers.master_progress import apply_mark_changes
 from bot.record.action import Aspect, Reply
 from bot.record.draft import DraftAuthorKind, DraftPurpose
+from bot.record.draft_keys import make_notes_place
 from bot.record.link import Origin
 from bot.record.payload import Done
 from bot.record.text import Place

@@ -162,11 +162,6 @@ def make_step_cause(draft: DraftId, step: str) -> str:
     return f"crew:{draft}:{step}"
 
 
-def make_report_cause(draft: DraftId) -> str:
-    """Return the cause under which the final report of ``draft`` is logged."""
-    return f"crew:{draft}:report"
-
-
 DraftReport = CrewReported | NotesRead | BibliographyPapersChecked
 """The inbounds with which a writer delivers a finished draft."""
 InboundAboutDraft = (

@@ -22,7 +22,7 @@ from bot.features.plans.drafts.posted_proposals import (
     postpone_edit_until_receipt,
 )
 from bot.features.plans.drafts.section import place_section
-from bot.features.plans.drafts.session_quotes import list_quoted_texts, make_notes_place
+from bot.features.plans.drafts.session_quotes import list_quoted_texts
 from bot.features.plans.drafts.table import (
     LINK_THEORY_SECTIONS,
     OPEN_DRAFTS,
@@ -47,6 +47,7 @@ from bot.orchestrator.inputs.situation import TextRequest
 from bot.orchestrator.say.audience import Audience
 from bot.record.detail import FeatureDetail
 from bot.record.draft import DraftPurpose
+from bot.record.draft_keys import make_notes_place
 from bot.record.inbound import Actor, CommentWritten, Inbound, ItemTransferred, RepositorySnapshot
 from bot.record.leaving import LeaveThreadRequested
 from bot.record.link import Origin

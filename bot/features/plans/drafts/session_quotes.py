@@ -2,10 +2,9 @@
 
 from collections.abc import Callable
 
-from bot.basics.vocabulary import CommentId, DraftId, IssueId, TextId
+from bot.basics.vocabulary import IssueId, TextId
 from bot.features.plans.drafts.table import HANDLED_SESSIONS, SECTION_TABLES, Draft, HandledSessions
 from bot.record.session import SessionId
-from bot.record.text import CREW_COMMENT_ID, Place
 from bot.state.feature_tables.sessions import SESSIONS, SessionRecord, list_item_sessions
 from bot.state.model import State
 
@@ -47,11 +46,3 @@ def are_quotes_outdated(draft: Draft, state: State, get_text: Callable[[TextId],
     The state does not show the erasure of a logged note, so ``get_text`` is asked for each.
     """
     return is_notes_draft_stale(draft, state) or any(get_text(text) is None for text in list_quoted_texts(draft))
-
-
-def make_notes_place(draft_id: DraftId, item: IssueId) -> Place:
-    """Return the place in the side table for the texts of a draft with notes, so that they can be erased on their own.
-
-    The place has a made-up comment id that no real comment has.
-    """
-    return Place(item.repo, item.number, CommentId(CREW_COMMENT_ID - 1 - int(draft_id, 16)))

@@ -3,8 +3,9 @@
 import pytest
 
 from bot.basics.errors import Outage
-from bot.basics.vocabulary import HOUR, CommentId, Duration, Instant, Language
+from bot.basics.vocabulary import DAY, HOUR, CommentId, Duration, Instant, Language
 from bot.features.agents.sessions.inbounds import SessionCalled, SessionVerb
+from bot.features.plans.drafts import handlers
 from bot.features.plans.drafts.facts import DraftEndReason
 from bot.features.plans.drafts.proposal_check import find_text_flaw
 from bot.features.plans.drafts.texts import TEXTS
@@ -14,6 +15,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, LateWrite, Rule
 from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.orchestrator.runtime.limits import ReplicaLimits
+from bot.record.draft_keys import make_notes_place
 from bot.record.payload import Received
 from bot.record.session import Note, NoteKind, SessionId, YjsRangeErasure
 from bot.state import snapshot
@@ -30,6 +32,8 @@ from tests.features.plans.drafts.drafts_harness import (
     start_with_proposal,
 )
 from tests.features.plans.drafts.findings_harness import AGAIN, APPROVE, HERE, say
+from tests.orchestrator.sync.outages_harness import make_offline_wait
+from tests.replica.bugs_harness import list_parked_reasons
 from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import SimulationSettings
 
@@ -112,6 +116,20 @@ def test_findings_drafted_from_an_open_session_are_not_duplicated_when_the_sessi
     noted(harness, "cold cache")
     say(harness, AGAIN, APPROVE, "/ecos session --decision warm it", CLOSE, APPROVE)
     assert findings(harness).count("cold cache") == findings(harness).count("warm it") == 1
+
+
+@pytest.mark.parametrize("draft_id", ["0000000a", "0000000c"], ids=["like a review comment", "like no comment"])
+def test_search_for_deleted_comments_leaves_the_notes_of_a_draft_alone(draft_id, monkeypatch) -> None:
+    monkeypatch.setattr(handlers, "make_draft_id", lambda *_: draft_id)
+    harness = closed(start_with_plan(), "cold cache")
+    harness.comment("anna", HERE, "A remark, so that the thread is compared")
+    make_offline_wait(harness)(7 * DAY)
+    harness.crash_and_restart()
+    harness.wait(HOUR)
+
+    assert list_parked_reasons(harness) == []
+    place = make_notes_place(draft_id, harness.get_item_id(HERE))
+    assert harness.history.find_texts_at_place(place, harness.state.applied_index, 1)
 
 
 def test_session_without_findings_produces_no_draft() -> None:

@@ -4,7 +4,7 @@ from collections.abc import Callable
 from typing import ClassVar
 
 from bot.basics.vocabulary import DraftId, IssueId
-from bot.features.plans.drafts.inbounds import CrewReported, NotesRead, make_report_cause
+from bot.features.plans.drafts.inbounds import CrewReported, NotesRead
 from bot.features.plans.drafts.table import OPEN_DRAFTS, Draft
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import WorkerContext
@@ -12,6 +12,7 @@ from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.draft import BibliographyPapersChecked, CrewFault, DraftAuthorKind, DraftPurpose
+from bot.record.draft_keys import make_report_cause
 from bot.record.payload import Received
 from bot.record.text import Text
 

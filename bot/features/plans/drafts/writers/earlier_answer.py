@@ -7,7 +7,7 @@ to the command.
 from functools import partial
 
 from bot.basics.vocabulary import CommentId, IssueRef
-from bot.features.plans.drafts.inbounds import DraftReport, make_report_cause
+from bot.features.plans.drafts.inbounds import DraftReport
 from bot.features.plans.drafts.proposal_closing import is_asking_for_approval
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.github import changes, listing, reader
@@ -22,6 +22,7 @@ from bot.orchestrator.inputs.decision_needs import (
 )
 from bot.record.action import make_action_id
 from bot.record.detail import FeatureDetail
+from bot.record.draft_keys import make_report_cause
 from bot.record.kind import kind
 
 

@@ -9,11 +9,11 @@ from bot.basics.vocabulary import DraftId, TextId
 from bot.features.plans.drafts.facts import QuotedSession
 from bot.features.plans.drafts.inbounds import NotesRead
 from bot.features.plans.drafts.proposal_check import fetch_current_section_text
-from bot.features.plans.drafts.session_quotes import make_notes_place
 from bot.features.plans.drafts.table import SECTION_TABLES, Draft
 from bot.features.plans.drafts.texts import TEXTS
 from bot.features.plans.drafts.writers.draft_writer import DraftWriter
 from bot.record.draft import DraftPurpose
+from bot.record.draft_keys import make_notes_place
 from bot.record.session import Note, NoteKind, SessionId
 from bot.record.text import Text, make_salted_text
 from bot.state.feature_tables.sessions import (
