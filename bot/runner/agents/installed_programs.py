@@ -10,6 +10,7 @@ from bot.record.proof import MAX_COMMAND_CHARS
 from bot.runner.agents.environment import select_base_variables
 from bot.runner.agents.launch import BubblewrapFailed, CannotStart, LaunchJob, ProgramHidden
 from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.variables.gathering import gather_command_variables
 from bot.system.places import find_command, list_programs
 from bot.toolchains.missing_programs import read_missing_program
 
@@ -53,11 +54,11 @@ def explain_hidden_programs(
     """
     nowhere = Path(os.devnull)
     starts = [("", name, True) for name in profile.command[:1]]
-    has_workspace_on_path = "{workspace}" in profile.environment.get("PATH", "")
     for repository in ("", *profile.repositories, *profile.accepted) if repositories is None else repositories:
         setup = profile.setup_commands_for(repository)
         commands = (*setup, *profile.test_commands_for(repository))
-        if setup and has_workspace_on_path:  # The set-up may install the other programs there.
+        path = gather_command_variables(profile, environment, repository).written.get("PATH", "")
+        if setup and "{workspace}" in path:  # The set-up may install the other programs there.
             commands = setup[:1]
         starts += ((repository, command.words[0], False) for command in commands)
     checked: set[tuple[str, bool]] = set()

@@ -295,6 +295,9 @@ def _resolve_profiles(
     }
     if agent := profiles.get(environment.get(AGENT_VARIABLE, "").strip()):
         profiles |= {name: _share_tests(script, agent) for name, script in profiles.items() if script.script}
+    elif agent := _find_only_agent(profiles):
+        agent = replace(agent, works_for=())  # Only the choice in the set-up lets a script work for its people.
+        profiles |= {name: _share_tests(script, agent) for name, script in profiles.items() if script.is_built_in}
     return {
         name: replace(profile, fallback_profiles=tuple(_resolve_fallbacks(profile, profiles)))
         for name, profile in profiles.items()
@@ -315,6 +318,14 @@ def _apply_bubblewrap_choice(profile: AgentLaunchProfile, choices: BubblewrapCho
     return replace(profile, bubblewrap_obstacle=choices.obstacles.get(profile.name, ""))
 
 
+def _find_only_agent(profiles: Mapping[str, AgentLaunchProfile]) -> AgentLaunchProfile | None:
+    """Return the agent in the user's file, if it has just one beside that one's reviewer and fallbacks."""
+    own = [profile for profile in profiles.values() if not (profile.is_shipped or profile.script)]
+    helpers = {name for profile in own for name in (profile.reviewer, profile.fallback) if name != profile.name}
+    agents = [profile for profile in own if profile.name not in helpers]
+    return agents[0] if len(agents) == 1 else None
+
+
 def _share_tests(script: AgentLaunchProfile, agent: AgentLaunchProfile) -> AgentLaunchProfile:
     """Let the test commands of ``agent`` check the work of ``script``, unless they would leave their wrapper."""
     if not agent.script:
@@ -322,6 +333,10 @@ def _share_tests(script: AgentLaunchProfile, agent: AgentLaunchProfile) -> Agent
     script = _share_sources(script, agent)
     if script.is_built_in:  # The user has not written this profile, and so has not chosen to do without a wrapper.
         script = _keep_wrapped(script, agent)
+        has_own_wrapper = script.has_wrapper and not script.has_default_bubblewrap
+        # The tests may need what bubblewrap hides. A copy stays inside, since it brings other people's files.
+        if agent.declines_bubblewrap and not (has_own_wrapper or script.makes_copies):
+            script = replace(script, bubblewrap=None, has_default_bubblewrap=False, declines_bubblewrap=True)
     elif script.has_default_bubblewrap and agent.bubblewrap and not agent.script:
         script = replace(script, bubblewrap=agent.bubblewrap)  # The agent's tests need the paths that it lists.
     would_leave_container = bool(agent.wrapper) and script.has_default_bubblewrap

@@ -45,6 +45,12 @@ def test_choice_of_the_set_up_does_not_replace_the_wrapper_that_others_get_from_
         assert (other.wrapper, other.bubblewrap) == (agent.wrapper, agent.bubblewrap)
 
 
+def test_revert_does_without_bubblewrap_where_its_agent_does_but_a_copy_does_not(tmp_path):
+    profiles = load(tmp_path, ECOS_BUBBLEWRAP="yes", ECOS_AGENT="free")
+
+    assert [profiles[name].has_wrapper for name in ("ecos-revert", "ecos-copy", "script")] == [False, True, True]
+
+
 def test_script_gets_the_agents_listed_paths_with_its_tests_but_not_its_container(tmp_path):
     beside_list, beside_box = (
         load(tmp_path, ECOS_BUBBLEWRAP="yes", ECOS_AGENT=name)["script"] for name in ("listed", "boxed")

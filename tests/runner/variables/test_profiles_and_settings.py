@@ -204,6 +204,27 @@ def test_commands_of_a_script_get_the_variables_of_its_agent_but_not_its_keys(tm
     } == expected
 
 
+@pytest.mark.parametrize(
+    ("others", "chosen", "expected"),
+    [
+        ({}, "", "kilo"),
+        ({"claude": {"silence": "1m"}}, "none", "kilo"),
+        ({"codex": {"test": ["true"]}}, "", None),
+        ({"codex": {"test": ["true"]}}, "codex", "codex"),
+    ],
+)
+def test_revert_follows_the_chosen_agent_or_else_the_only_one(tmp_path, others, chosen, expected):
+    agent = AGENT_WITH_VARIABLES | {"fallback": "claude", "works_for": ["noor"]}
+    file = tmp_path / "profiles.yml"
+    file.write_text(json.dumps({"kilo": agent, "policy": SCRIPT, **others}))
+
+    profiles = load_profiles(file, {"ECOS_AGENT": chosen})
+
+    revert = profiles["ecos-revert"]
+    assert (revert.predecessor and revert.predecessor.name, revert.works_for) == (expected, ())
+    assert bool(profiles["policy"].predecessor) is (chosen == "codex")
+
+
 def test_script_itself_gets_none_of_the_variables_of_its_agent(tmp_path):
     job = build_script_job(tmp_path, "policy", SCRIPT)
 
