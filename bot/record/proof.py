@@ -233,6 +233,8 @@ class UnpublishedReason(StrEnum):
     AMBIGUOUS = "ambiguous"
     """The runner's disk has one file for names that differ in case, or lacks executable bits or symbolic links."""
     MEND_TAKEN_BACK = "mend-taken-back"
+    NOT_REVERTED = "not-reverted"
+    """The work is a revert, and the file is still as the reverted pull request has made it."""
     BY_PRODUCT = "by-product"
     """It looks written by a tool. This is the only reason that leaves a verdict as it is."""
 

@@ -352,6 +352,7 @@ class AttemptExecutor:
         workspace.issue_to_revert = self.job.issue_to_revert
         if self.job.revert:
             workspace.wanted_base = self.job.revert.base
+            workspace.changes_to_revert = self.job.revert.changes
         workspace.repairs_whole_pull = self.job.repairs_whole_pull
         workspace.removed_commits = self.job.joint.removed_commits if self.job.joint else ()
         if workspace.has_unpublished_commit:

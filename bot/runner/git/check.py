@@ -45,6 +45,10 @@ class PathProblem(Enum):
     SERVED_ADDRESS = "has the address of the runner's copy of a repository: write its address on GitHub"
 
 
+_RESTORABLE_PROBLEMS = (PathProblem.MARKERS, PathProblem.TOO_LARGE, PathProblem.SIBLING_PATH)
+"""The problems that a revert may bring back. A secret is none of them, since the work may have removed a leak."""
+
+
 @dataclass(frozen=True, slots=True)
 class NamedSecrets:
     """The problem of a path that holds secrets whose variables are known."""
@@ -138,6 +142,17 @@ async def check_changes(
         if await _has_history_content(git, diffs_by_parent, diffs[0][path].new_id):
             del problems[path]
     return problems
+
+
+async def excuse_restored_content(
+    git: Git, problems: PathProblems, diffs_by_commit: Mapping[str, Mapping[str, FileChange]], rules: PublishRules
+) -> PathProblems:
+    """Return ``problems`` without the harmless ones that a file had before the work that is reverted.
+
+    ``diffs_by_commit`` is as for :func:`check_changes`, and also has the commits from before that work.
+    """
+    new_problems = await check_changes(git, diffs_by_commit, {}, rules)
+    return {path: why for path, why in problems.items() if why not in _RESTORABLE_PROBLEMS or path in new_problems}
 
 
 async def _has_history_content(git: Git, tips: Iterable[str], object_id: str) -> bool:

@@ -4,11 +4,13 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.record.reverts import MergedChange
+from bot.runner.git.diff import ABSENT_MODE, read_diff
 from bot.runner.git.issue_trailers import read_branch_commits
 from bot.runner.git.program import Git
 from bot.runner.git.rebasing import apply_and_commit, read_object_ids
 from bot.runner.git.record import FileConflict, WorkspaceRecord
 from bot.runner.git.tree import WorkingTree
+from bot.runner.git.tree_entries import TreeEntry, read_entries
 from bot.text.issue_commits import DROP_TRAILER, BranchCommit, list_commits_in_effect
 
 
@@ -37,9 +39,15 @@ async def revert_commits(
     """
     conflicts: dict[str, FileConflict] = {}
 
-    async def apply(onto: str, *command: str) -> str:
+    async def merge_base(onto: str, base: str) -> str:
         await tree.check_out(onto, clean=False)
-        commit, new_conflicts = await apply_and_commit(tree, onto, *command)
+        commit, new_conflicts = await apply_and_commit(tree, onto, "merge", "--no-ff", "--no-commit", base)
+        conflicts.update(new_conflicts)
+        return commit
+
+    async def apply_undo(onto: str, undo: str) -> str:
+        await tree.check_out(onto, clean=False)
+        commit, new_conflicts = await _apply_undo_commit(tree, onto, undo)
         conflicts.update(new_conflicts)
         return commit
 
@@ -47,11 +55,11 @@ async def revert_commits(
     for commit in commits:
         without_issue, *merged = (await tree.git("rev-parse", f"{commit.sha}^@")).split()
         if undo:
-            without_issue = await apply(without_issue, "cherry-pick", "--no-commit", undo)
+            without_issue = await apply_undo(without_issue, undo)
         for base in merged:
-            without_issue = await apply(without_issue, "merge", "--no-ff", "--no-commit", base)
+            without_issue = await merge_base(without_issue, base)
         undo = await _build_undo_commit(tree, commit.sha, without_issue)
-    reverted = await apply(head, "cherry-pick", "--no-commit", undo)
+    reverted = await apply_undo(head, undo)
     return reverted, await _read_remaining_conflicts(tree, conflicts)
 
 
@@ -63,9 +71,39 @@ async def revert_merges(
     await tree.check_out(head, clean=False)
     for change in changes:
         undo = await _build_undo_commit(tree, change.after, change.before)
-        head, new_conflicts = await apply_and_commit(tree, head, "cherry-pick", "--no-commit", undo)
+        head, new_conflicts = await _apply_undo_commit(tree, head, undo)
         conflicts.update(new_conflicts)
     return head, await _read_remaining_conflicts(tree, conflicts)
+
+
+async def select_fetched_changes(git: Git, changes: Sequence[MergedChange]) -> list[MergedChange]:
+    """Select those of ``changes`` whose commits git has. A rewritten branch may have lost some."""
+    return [
+        change
+        for change in changes
+        if await git("rev-parse", "--quiet", "--verify", f"{change.after}^{{commit}}", ok=(0, 1))
+    ]
+
+
+async def list_unreverted_paths(git: Git, changes: Sequence[MergedChange], commit: str) -> list[str]:
+    """List the paths that ``commit`` still has exactly as ``changes``, the newest first, have made them."""
+    merged: dict[str, TreeEntry] = {}
+    earlier: dict[str, TreeEntry] = {}
+    for change in changes:
+        for path, file in (await read_diff(git, change.before, change.after)).items():
+            merged.setdefault(path, TreeEntry(file.new_mode, file.new_id))
+            earlier[path] = TreeEntry(file.old_mode, file.old_id)
+    entries = await read_entries(git, commit) if merged else {}
+
+    def is_as_merged(path: str) -> bool:
+        return entries[path] == merged[path] if path in entries else merged[path].mode == ABSENT_MODE
+
+    return [path for path in merged if merged[path] != earlier[path] and is_as_merged(path)]
+
+
+async def _apply_undo_commit(tree: WorkingTree, head: str, undo: str) -> tuple[str, dict[str, FileConflict]]:
+    async with tree.disable_merge_drivers():
+        return await apply_and_commit(tree, head, "cherry-pick", "--no-commit", undo)
 
 
 async def _build_undo_commit(tree: WorkingTree, with_work: str, without_work: str) -> str:

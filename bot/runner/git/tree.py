@@ -7,8 +7,8 @@ has a configuration of its own. That is why ``git add``, ``git commit`` and ``gi
 
 import os
 import re
-from collections.abc import Iterable, Mapping
-from contextlib import suppress
+from collections.abc import AsyncIterator, Iterable, Mapping
+from contextlib import asynccontextmanager, suppress
 from pathlib import Path
 
 from bot.runner.git.check import PathProblem, PublishRules
@@ -43,6 +43,8 @@ _TREE_SETTINGS = {
     "maintenance.auto": "false",
     "commit.gpgsign": "false",
 }
+_ATTRIBUTE_SYNTAX_PATTERN = re.compile(r"[\s\\*\[]", re.ASCII)
+"""Matches the characters of a path that do not stand for themselves in a file of attributes."""
 _LITTER_HEADING = "# no work\n"
 """The comment in ``info/exclude`` that precedes each rule that the runner has added for litter."""
 _LITTER_RULE_PATTERN = re.compile(f"\n{_LITTER_HEADING}.*\n")
@@ -206,6 +208,18 @@ class WorkingTree:
             # Git for Windows fails on a file called `nul`. It is litter, so it is never committed.
             await self.git("clean", "-fdq", "--exclude=[Nn][Uu][Ll]")
         await self.names.align_disk()
+
+    @asynccontextmanager
+    async def disable_merge_drivers(self) -> AsyncIterator[None]:
+        """Let each conflict in this block be one. A driver such as ``union`` would keep lines that a revert removes."""
+        binary_files = await self.git("ls-files", "-z", "--", ":(attr:-merge)", ":(attr:merge=binary)")
+        patterns = (_ATTRIBUTE_SYNTAX_PATTERN.sub("?", path) for path in split_nul_separated(binary_files))
+        exceptions = "".join(f"/{pattern} -merge\n" for pattern in patterns)
+        self._write_git_file("info/attributes", f"* merge=text\n{exceptions}")
+        try:
+            yield
+        finally:
+            remove_tree(self._git_folder / "info/attributes")
 
     def move_branch_to(self, commit: str) -> None:
         """Move the branch to ``commit`` without touching the files, which must already match that commit."""

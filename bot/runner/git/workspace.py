@@ -5,14 +5,13 @@ clone from the files that were checked and tested. Each step may be killed at an
 step first commits what an agent has left, so nothing is lost.
 """
 
-from bot.runner.git.workspace_steps.collecting import CollectingSteps
 from bot.runner.git.workspace_steps.publishing import PublishingSteps
 from bot.runner.git.workspace_steps.reverting import RevertingSteps
 from bot.runner.git.workspace_steps.set_up import SetUpSteps
 from bot.runner.git.workspace_steps.undoing import UndoingSteps
 
 
-class Workspace(SetUpSteps, CollectingSteps, UndoingSteps, RevertingSteps, PublishingSteps):
+class Workspace(SetUpSteps, RevertingSteps, UndoingSteps, PublishingSteps):
     """The working tree in which agents work on one issue, with the steps that prepare, check and publish the work.
 
     Call :meth:`prepare` first, and call any method only while no agent runs here. The methods raise Outage.

@@ -33,6 +33,10 @@ RULES = PublishRules(
 
 async def find_problems(files, *parents, rules=RULES):
     """Check a commit with ``files``, given the files of each of its ``parents``."""
+    return await check_changes(*make_git_and_diffs(files, *parents), {}, rules)
+
+
+def make_git_and_diffs(files, *parents):
     blobs = {}
 
     def store(text):
@@ -56,7 +60,28 @@ async def find_problems(files, *parents, rules=RULES):
         str(number): {path: compare(path, parent) for path in files | parent if files.get(path) != parent.get(path)}
         for number, parent in enumerate(parents)
     }
-    return await check_changes(git, diffs, {}, rules)
+    return git, diffs
+
+
+@pytest.mark.anyio
+@pytest.mark.parametrize(
+    ("path", "before_work", "reverted", "problem"),
+    [
+        ("a.md", MARKERS, MARKERS, None),
+        ("a.md", MARKERS, f"later\n{MARKERS}", None),
+        ("a.md", MARKERS, MARKERS * 2, PathProblem.MARKERS),
+        ("a.md", MARKERS, f"{MARKERS}{UNKNOWN_TOKEN}", PathProblem.SECRET),
+        ("a.py", UNKNOWN_TOKEN, UNKNOWN_TOKEN, PathProblem.SECRET),
+        (".env", "one", "one", PathProblem.PRIVATE_FILE),
+        ("data/dev.ini", "one", "one", PathProblem.LOCAL_FILE),
+    ],
+)
+async def test_revert_may_bring_back_conflict_markers_but_no_secret(path, before_work, reverted, problem):
+    problems = await find_problems({path: reverted}, {})
+    git, diffs = make_git_and_diffs({path: reverted}, {}, {path: before_work})
+
+    assert path in problems
+    assert (await check.excuse_restored_content(git, problems, diffs, RULES)).get(path) is problem
 
 
 @pytest.mark.anyio

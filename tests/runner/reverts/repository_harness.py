@@ -47,6 +47,7 @@ async def open_repository(tmp_path, **options):
     async with open_machine(tmp_path / "lab", shop("api", **options)) as machine:
         machine.lab.person.merges = False
         await machine.parts.bot.call(ENROLL, Enroll(REVERT_PROFILE))
+        machine.configure(command=tuple(machine.lab.scripts.profile()["command"]), output="claude")
         script = load_script(REVERT_PROFILE, {"XDG_CONFIG_HOME": str(tmp_path)})
         reverter = replace(machine, parts=replace(machine.parts, profile=script))
         repository = Repository(PinnedPlan(machine, None, tmp_path), reverter, {})

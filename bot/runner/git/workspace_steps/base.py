@@ -6,6 +6,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from bot.basics.errors import Outage
+from bot.record.reverts import MergedChange
 from bot.runner.git import rebasing
 from bot.runner.git.author import UserCommitMaker
 from bot.runner.git.check import PublishRules
@@ -59,6 +60,8 @@ class WorkspaceBase:
         """
         self.issue_to_revert: int | None = None
         """The dropped issue whose work :meth:`prepare` takes out of the files."""
+        self.changes_to_revert: tuple[MergedChange, ...] = ()
+        """The merged pull requests that the issue takes back, the newest first."""
         self.repairs_whole_pull = False
         self.is_persons_pull = False
         """Whether ``ref`` is the pull request itself. Its branch may have others, with other bases."""

@@ -7,11 +7,12 @@ from dataclasses import replace
 
 from bot.record.proof import UnpublishedChange, UnpublishedReason
 from bot.runner.git.changes import CheckedChanges
-from bot.runner.git.check import PathProblem, check_changes
+from bot.runner.git.check import PathProblem, check_changes, excuse_restored_content
 from bot.runner.git.diff import read_diff
 from bot.runner.git.intent import WorkIntent
 from bot.runner.git.local_files import list_edited_files
 from bot.runner.git.program import Git
+from bot.runner.git.reverting import list_unreverted_paths, select_fetched_changes
 from bot.runner.git.unpublished.ignored import find_changed_products, judge_ignored_files
 from bot.runner.git.unpublished.unseen import find_converted_line_ends, find_unseen_changes
 from bot.runner.git.unpublished_ledger import make_printable
@@ -50,6 +51,11 @@ class CollectingSteps(WorkspaceBase):
             diffs_by_parent = {parent: diffs[parent] for parent in record.parents}
             rules = replace(self._rules, siblings=self.siblings)
             problems = await check_changes(self._clone.git, diffs_by_parent, workspace_problems, rules)
+            if problems and (reverted := await select_fetched_changes(self._clone.git, self.changes_to_revert)):
+                for change in reverted:
+                    diffs_by_parent[change.before] = await read_diff(self._clone.git, change.before, record.commit)
+                remaining = await excuse_restored_content(self._clone.git, problems, diffs_by_parent, rules)
+                problems = {**workspace_problems, **remaining}
             record.has_sibling_path = PathProblem.SIBLING_PATH in problems.values()
             self._save_record(busy=record.busy)
             unpublished = tuple(diffs[record.start])
@@ -115,4 +121,7 @@ class CollectingSteps(WorkspaceBase):
             ledger.seen_on_disk.update(on_disk)
             self._save_record(busy=record.busy)
             changed = await read_diff(self._clone.git, record.start, record.commit) if earlier else {}
+            reverted = await select_fetched_changes(self._clone.git, self.changes_to_revert)
+            unreverted = await list_unreverted_paths(self._clone.git, reverted, record.commit)
+            on_disk |= make_printable(dict.fromkeys(unreverted, UnpublishedReason.NOT_REVERTED))
             return ledger.list_changes(on_disk, earlier, changed)

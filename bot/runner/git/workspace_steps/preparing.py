@@ -1,6 +1,7 @@
 """Creates a workspace, chooses its branch, and rebases its work onto what GitHub has now."""
 
 from collections.abc import Mapping
+from contextlib import nullcontext
 from dataclasses import replace
 
 from bot.runner.git import rebasing, reverting
@@ -149,7 +150,9 @@ class PreparingSteps(RemovalSteps):
             if self.has_started_over:
                 await tree.check_out(record.commit, clean=True)
                 record = replace(record, commit=record.start, result_parents=())
-            await self._store_commit_and_record(git, await rebasing.rebase_work(tree, record, tip, base, self.base))
+            async with tree.disable_merge_drivers() if self.changes_to_revert else nullcontext():
+                rebased = await rebasing.rebase_work(tree, record, tip, base, self.base)
+            await self._store_commit_and_record(git, rebased)
         tree.write_remote_refs(refs, self.base, self.branch)
         tree.write_base_branch(refs, record.remote)
         self.joined_issues = await find_joined_issues(self._clone.git, self._record, self.removed_commits)

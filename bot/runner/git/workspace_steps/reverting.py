@@ -4,11 +4,14 @@ from dataclasses import replace
 
 from bot.record.reverts import RevertTask
 from bot.runner.git import rebasing, reverting
+from bot.runner.git.check import NamedSecrets, PathProblem
 from bot.runner.git.diff import read_diff
-from bot.runner.git.workspace_steps.base import WorkspaceBase
+from bot.runner.git.workspace_steps.collecting import CollectingSteps
+
+_PRIVATE_PROBLEMS = (PathProblem.SECRET, PathProblem.PRIVATE_FILE, PathProblem.LOCAL_FILE)
 
 
-class RevertingSteps(WorkspaceBase):
+class RevertingSteps(CollectingSteps):
     """The steps of an issue that takes merged pull requests back."""
 
     async def find_missing_merge(self, task: RevertTask) -> int | None:
@@ -36,3 +39,20 @@ class RevertingSteps(WorkspaceBase):
             await rebasing.mark_conflicts_in_index(tree, self._record)
             self._save_record(busy=False)
             return tuple(conflicts)
+
+    async def check_revert(self) -> tuple[list[str], list[str]]:
+        """Collect what :meth:`revert_merges` has made, and return the paths that would be refused, left out or altered.
+
+        The first list has those with a secret or at the path of a local file, and the second all others.
+        """
+        reverted = self.commit
+        reverted_paths = await self.list_kept_paths()
+        changes = await self.collect_changes()
+        altered = await read_diff(self._clone.git, reverted, changes.commit)
+        paths = sorted({*changes.problems, *(altered.keys() & reverted_paths)})
+
+        def is_private(path: str) -> bool:
+            problem = changes.problems.get(path)
+            return self._rules.is_local(path) or isinstance(problem, NamedSecrets) or problem in _PRIVATE_PROBLEMS
+
+        return [path for path in paths if is_private(path)], [path for path in paths if not is_private(path)]
