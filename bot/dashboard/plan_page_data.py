@@ -18,7 +18,7 @@ from bot.dashboard.starting.buttons import StartButtons
 from bot.dashboard.starting.preflight import BaseTestNotice
 from bot.dashboard.suggestions import SuggestionRow
 from bot.features.oversight.awareness.stage.description import StageDescription
-from bot.features.oversight.review.data import NamedItem
+from bot.features.oversight.review.data import NamedItem, RevertRow
 
 
 class PlanHead(TypedDict):
@@ -46,6 +46,7 @@ class PresentDetails(TypedDict, total=False):
     advice: FirstRows[SignalRow]
     has_work_to_run: bool
     open_pull_requests: int
+    reverts: list[RevertRow]
     checks: FirstRows[CheckRow]
     silences: FirstRows[SilenceRow]
     drafts: list[DraftRow]

@@ -22,6 +22,8 @@ class QuestionRow(TypedDict):
     not_planned: bool
     needs_no_change: bool
     has_revert_failed: bool
+    may_drop: bool
+    """Whether the viewer can give up the failed revert, and so keep the work in its repository."""
     version: TextId | None
     """Identifies the question. It is None if the viewer may not answer."""
     longest: int
@@ -33,6 +35,7 @@ async def describe_open_question(viewer: Viewer, item: IssueId) -> QuestionRow |
     if (pending := find_open_question(item, viewer.audience.state)) is None:
         return None
     may_answer = await viewer.has_permission(Permission.TRIAGE, item.repo)
+    has_failed = has_revert_failed(item, viewer.audience.state)
     return {
         "item": viewer.describe_item(item),
         "target": format_item_path(viewer, item),
@@ -41,7 +44,8 @@ async def describe_open_question(viewer: Viewer, item: IssueId) -> QuestionRow |
         "at": format_iso_time(pending.at),
         "not_planned": pending.not_planned,
         "needs_no_change": pending.unchanged_in is not None,
-        "has_revert_failed": has_revert_failed(item, viewer.audience.state),
+        "has_revert_failed": has_failed,
+        "may_drop": has_failed and await viewer.has_permission(Permission.WRITE, item.repo),
         "version": pending.text if may_answer else None,
         "longest": MAX_ANSWER_LENGTH,
     }

@@ -158,7 +158,7 @@ def merge_command(
     may_ask_to_close = has_terminal() and not (yes or wants_json())
     if merge_list.is_merged:
         ending = "was merged, and then reverted" if merge_list.is_reverted else "is merged already"
-        message = f"Nothing to do: everything of {merge_list.item} {ending}."
+        message = " ".join((f"Nothing to do: everything of {merge_list.item} {ending}.", *merge_list.reverts))
         exit_code = _show_outcome(merge_list, replace(merge_list, request=()), message)
         offer_to_close_plan(environment, merge_list, may_ask=may_ask_to_close)
         return exit_code

@@ -103,6 +103,8 @@ def show_review(document: object) -> None:
 
 def describe_doubts(review: Review, max_names: int | None = None) -> Iterator[str]:
     """Yield all that needs a look. A verdict's reason names at most ``max_names`` tests or files."""
+    for row in review.reverts:
+        yield f"\n{row.words}"
     for harm in review.harmed_branches:
         yield f"\n{harm}"
     yield from _describe_warnings(review)

@@ -45,6 +45,8 @@ from bot.features.agents.runs.turn import Mover, TurnCause
 from bot.features.agents.runs.turns.finder import TurnFinder
 from bot.features.oversight.awareness.stage.description import StageDescription
 from bot.features.oversight.awareness.stage.usage import sum_plan_usage
+from bot.features.oversight.review.data import RevertRow
+from bot.features.oversight.review.reverts import describe_reverts
 from bot.features.pulls.merging.harms import describe_harmful_landings
 from bot.orchestrator.inputs.incoming_text import get_ordering_item
 from bot.orchestrator.runtime.recovery import load_inbound
@@ -359,6 +361,7 @@ class ItemWork(TypedDict):
     uncounted_ticked: int
     open_tasks: list[OpenTask]
     suggested: list[SuggestedItem]
+    reverts: list[RevertRow]
 
 
 def _build_item_json(ledger: LedgerView, item: IssueId) -> dict[str, object]:
@@ -375,6 +378,7 @@ def _build_item_json(ledger: LedgerView, item: IssueId) -> dict[str, object]:
         "uncounted_ticked": len(plan_progress.ticked_uncounted_tasks),
         "open_tasks": [*_list_open_tasks(item, audience)],
         "suggested": list_suggested_items(item, audience),
+        "reverts": describe_reverts(item, audience, audience.language),
     }
     return {**_add_referenced_texts(to_json_value(row), ledger), **work}
 
@@ -411,6 +415,8 @@ def _show_item(ledger: LedgerView, item: IssueId, stage: StageDescription | None
         for harm in describe_harmful_landings(item, audience, audience.language):
             print_safe_text(f"\n{harm}")
         if not show_all:
+            for revert in describe_reverts(item, audience, audience.language):
+                print_safe_text(f"\n{revert.words}")
             return
         print_safe_text("")
     show_markdown(replies.render_reply((StatusShown(item),), audience))

@@ -23,7 +23,8 @@ from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.runs.turns.finder import TurnFinder
 from bot.features.agents.runs.turns.texts import TurnDescription, describe_turn
 from bot.features.agents.tools.answering import MAX_ANSWER_LENGTH
-from bot.features.oversight.review.data import NamedItem
+from bot.features.oversight.review.data import NamedItem, RevertRow
+from bot.features.oversight.review.reverts import describe_reverts
 from bot.features.pulls.merging.request.repair_advice import may_offer_repair
 from bot.github.own.attribution import OTHER_ECOS_ACCOUNT, STAND_IN_SLUG
 from bot.github.own.seal import find_seal
@@ -76,6 +77,7 @@ class ClosingPullRow(TypedDict):
 class IssuePage(ShownText):
     status: str
     reasons: list[str]
+    reverts: list[RevertRow]
     turn: TurnDescription | None
     is_plan: bool
     can_be_closed: bool
@@ -125,6 +127,7 @@ async def _show_issue(viewer: Viewer, request: Request) -> IssuePage:
         **_describe_text(viewer, item, with_note=False),
         "status": standing.status.value,
         "reasons": [strip_markdown(reason) for reason in reasons],
+        "reverts": describe_reverts(item, audience, language),
         "turn": turn,
         "awaits_review": turn is not None and turn["cause"] in _REVIEW_CAUSES,
         "opens_review": request.query.get("then") == "review" and work.is_open(item),

@@ -42,6 +42,7 @@ from bot.features.agents.claims.barriers import find_runner_barrier
 from bot.features.oversight.awareness.ranking import list_plan_signals
 from bot.features.oversight.awareness.signal import BLOCKING_CONCERNS
 from bot.features.oversight.awareness.stage.position import PlanCondition
+from bot.features.oversight.review.reverts import describe_reverts
 from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.orchestrator.say.wording import format_day
 from bot.state.repo_settings import find_master_issues
@@ -148,6 +149,7 @@ def _build_present_details(plan: PlanPresenter) -> PresentDetails:
         "advice": {"rows": advice_rows, "more": len(advice) - len(advice_rows)},
         "has_work_to_run": bool(list_issues_to_request(plan.master, plan.audience.work)),
         "open_pull_requests": len(find_open_pulls(plan)),
+        "reverts": describe_reverts(plan.master, plan.audience, plan.audience.state.policy.language),
         "checks": plan.build_check_rows(),
         "silences": plan.build_silence_rows(),
         "drafts": build_draft_rows(plan.master, plan.viewer),

@@ -18,7 +18,8 @@ from bot.dashboard.translation import message
 from bot.features.agents.reverts.reverted_work import has_work_to_revert
 from bot.features.oversight.awareness.stage.description import StageDescription
 from bot.features.oversight.review.conversation import describe_unanswered_comments
-from bot.features.oversight.review.data import NamedItem, UnansweredComment
+from bot.features.oversight.review.data import NamedItem, RevertRow, UnansweredComment
+from bot.features.oversight.review.reverts import describe_reverts
 from bot.features.pulls.merging.policy_key import turn_on_merging
 from bot.features.pulls.merging.predicting.listing import MergeListing
 from bot.features.pulls.merging.request.arguments import (
@@ -66,6 +67,7 @@ class MergePage(TypedDict):
     unanswered: list[UnansweredComment]
     is_merged: bool
     is_reverted: bool
+    reverts: list[RevertRow]
     has_work_to_revert: bool
     progress: Sequence[MergeListRow]
     shown: str
@@ -133,6 +135,7 @@ async def _show_merge(viewer: Viewer, request: Request) -> MergePage:
         "unanswered": describe_unanswered_comments(listing.comments, audience),
         "is_merged": described.is_merged,
         "is_reverted": described.is_reverted,
+        "reverts": describe_reverts(item, audience, language),
         "has_work_to_revert": has_work_to_revert(item, audience.work),
         "progress": described.request,
         "shown": json.dumps(

@@ -21,6 +21,7 @@ from bot.features.pulls.merging.tools.service import JudgedListing, fetch_judged
 from bot.findings.kinds import FindingKind
 from bot.findings.wording import WordedFinding
 from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.reverts import RevertState
 from bot.state.feature_tables.merges import MergeCause
 from bot.system.tasks import wait_for
 from bot.text.markdown.strip import strip_markdown
@@ -126,7 +127,7 @@ def describe_outlook(
         is_on=audience.state.policy.merge,
         asked_github=prediction.asked_github,
     )
-    return replace(outlook, answer=_name_answer(outlook))
+    return replace(outlook, answer=_name_answer(outlook, {row.state for row in review.reverts}))
 
 
 def _describe_stop(pull: IssueId, row: PullRow, prediction: MergePrediction) -> MergeNotice:
@@ -151,11 +152,13 @@ def _describe_warning(warning: ReviewWarning, review: Review) -> MergeNotice:
     return MergeNotice(warning.item, warning.words, warning.is_in_verdict, has_own_topic)
 
 
-def _name_answer(outlook: MergeOutlook) -> str:
+def _name_answer(outlook: MergeOutlook, revert_states: set[RevertState]) -> str:
     """Return the word that sums up ``outlook``: the first of these that applies."""
     answers = {
         "incomplete": outlook.is_incomplete,
         "reverted": outlook.is_reverted,
+        "being-reverted": outlook.is_merged and RevertState.BEING_REVERTED in revert_states,
+        "partly-reverted": outlook.is_merged and RevertState.PARTLY_REVERTED in revert_states,
         "merged": outlook.is_merged,
         "merging": outlook.is_under_way,
         "stopped": outlook.has_stopped,

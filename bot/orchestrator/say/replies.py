@@ -22,6 +22,7 @@ from bot.orchestrator.say.audience import Audience, MessageRenderer, get_other_e
 from bot.orchestrator.say.guesses import find_guessed_links
 from bot.orchestrator.say.log_text import hide_ghost_login
 from bot.orchestrator.say.name_suggestion import suggest_reference
+from bot.orchestrator.say.reverts import render_revert_notices
 from bot.orchestrator.say.suggestions import render_suggested_plans, render_waiting_count
 from bot.orchestrator.say.unresolved import UnresolvedCause, find_unresolved_dependencies, locate_reference
 from bot.orchestrator.say.wording import (
@@ -233,6 +234,7 @@ def _render_status(message: StatusShown, audience: Audience) -> str:
     )
     waiting = render_waiting_count(item, audience, audience.language)
     notices = (
+        *render_revert_notices(item, audience, audience.language),
         f"{waiting}." if waiting else "",
         render_suggested_plans(item, audience),
         texts.lost_links() if audience.has_lost_links(item) else "",

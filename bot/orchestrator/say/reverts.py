@@ -1,18 +1,23 @@
-"""Says which revert has taken a merged pull request back, or is doing that. Every view asks here. Pure."""
+"""Says which reverts have taken merged work back, or are doing that. Every view asks here. Pure."""
 
 from collections.abc import Iterator, Mapping
+from enum import StrEnum
 
 from bot.basics.frozen import dataclass
-from bot.basics.vocabulary import IssueId
-from bot.orchestrator.say.merged_work import is_revert_done
+from bot.basics.vocabulary import IssueId, Language
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.merged_work import find_work, is_revert_done, is_work_reverted
+from bot.orchestrator.say.wording import TEXTS, render_item_names
 from bot.state.feature_tables.batches import BATCH_ISSUES
-from bot.state.feature_tables.drops import is_reverted
+from bot.state.feature_tables.drops import DROPS, is_reverted
 from bot.state.feature_tables.repairs import is_open_same_repo_pull
 from bot.state.feature_tables.reverts import REVERT_ISSUES, RevertIssue
-from bot.state.feature_tables.stated_reverts import list_stated_reverts
+from bot.state.feature_tables.stated_reverts import STATED_REVERTS, list_revert_targets, list_stated_reverts
 from bot.state.model import State
 from bot.state.table_index import derive_once
-from bot.work.endings import is_open
+from bot.text.templates import Markdown
+from bot.work.endings import is_done, is_open
+from bot.work.pulls import list_issues_worked_on
 from bot.work.reverts import is_revert, list_reverts_in_effect
 from bot.work.status import WorkModel
 
@@ -26,6 +31,24 @@ class PullRevert:
     is_merged: bool
     restoring: IssueId | None = None
     """The open revert of the merged ``revert``."""
+
+
+class RevertState(StrEnum):
+    """What reverts do to the work of an item. The values are public."""
+
+    BEING_REVERTED = "being-reverted"
+    BEING_RESTORED = "being-restored"
+    PARTLY_REVERTED = "partly-reverted"
+
+
+@dataclass(frozen=True, slots=True)
+class RevertNotice:
+    """Says that ``reverts`` put the merged ``pulls`` into ``state``."""
+
+    state: RevertState
+    reverts: tuple[IssueId, ...]
+    """Plans, or people's pull requests. An issue stands in for a plan that the readers may not see."""
+    pulls: tuple[IssueId, ...]
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,6 +73,57 @@ def find_pull_revert(pull: IssueId, state: State) -> PullRevert | None:
     return _find_revert_by_person(pull, state)
 
 
+def map_open_reverts(work: WorkModel) -> dict[IssueId, IssueId]:
+    """Map each visible pull request that is being reverted to the plan or the person's pull request that does it."""
+    state = work.state
+    stated = (revert for revert in STATED_REVERTS.of(state) if is_open(revert, state))
+    pulls = {*_get_effects_by_pull(state), *(pull for revert in stated for pull in list_revert_targets(revert, state))}
+    return {
+        pull: find_revert_plan(found.revert, work)
+        for pull in sorted(pulls)
+        if work.sees(pull.repo) and (found := find_pull_revert(pull, state)) and not found.is_merged
+    }
+
+
+def list_revert_notices(item: IssueId, work: WorkModel) -> list[RevertNotice]:
+    """List what a view of the plan, issue or pull request ``item`` must say about reverts, the open ones first.
+
+    There is no notice of what statuses say already: that all is reverted, or that a person's revert is merged.
+    """
+    state = work.state
+    open_reverts = map_open_reverts(work)
+    if not (open_reverts or REVERT_ISSUES.of(state)):
+        return []
+    reverts_by_state = {revert_state: dict[IssueId, IssueId]() for revert_state in RevertState}
+    for pull in sorted(part for part in find_work(item, work) if work.sees(part.repo)):
+        if pull in open_reverts:
+            reverts_by_state[RevertState.BEING_REVERTED][pull] = open_reverts[pull]
+        elif found := find_pull_revert(pull, state):
+            if found.restoring:
+                reverts_by_state[RevertState.BEING_RESTORED][pull] = find_revert_plan(found.restoring, work)
+            if is_reverted(pull, state) and not _is_done_anew(pull, work):
+                reverts_by_state[RevertState.PARTLY_REVERTED][pull] = find_revert_plan(found.revert, work)
+    if reverts_by_state[RevertState.PARTLY_REVERTED] and is_work_reverted(item, work):
+        del reverts_by_state[RevertState.PARTLY_REVERTED]
+    return [
+        RevertNotice(revert_state, tuple(sorted({*reverts.values()})), tuple(reverts))
+        for revert_state, reverts in reverts_by_state.items()
+        if reverts
+    ]
+
+
+def render_revert_notice(notice: RevertNotice, audience: Audience, language: Language) -> Markdown:
+    return TEXTS[language].revert_notice(
+        state=notice.state.value,
+        reverts=render_item_names(notice.reverts, audience),
+        pulls=render_item_names(notice.pulls, audience),
+    )
+
+
+def render_revert_notices(item: IssueId, audience: Audience, language: Language) -> list[Markdown]:
+    return [render_revert_notice(notice, audience, language) for notice in list_revert_notices(item, audience.work)]
+
+
 def find_revert_plan(revert: IssueId, work: WorkModel) -> IssueId:
     """Return the plan of ``revert``, or ``revert`` itself if it has none that the readers may see."""
     batch = BATCH_ISSUES.of(work.state).get(revert) if revert in REVERT_ISSUES.of(work.state) else None
@@ -63,6 +137,16 @@ def _find_revert_by_person(pull: IssueId, state: State) -> PullRevert | None:
     # Anybody can write "Reverts #2" in a pull request from a fork.
     stated = (revert for revert in list_stated_reverts(pull, state) if is_open_same_repo_pull(revert, state))
     return next((PullRevert(revert, is_merged=False) for revert in stated if is_revert(revert, state)), None)
+
+
+def _is_done_anew(pull: IssueId, work: WorkModel) -> bool:
+    """Return whether each issue of the reverted ``pull`` was completed after that revert."""
+    state = work.state
+    issues = [issue for issue in list_issues_worked_on(pull, state, with_inferred=True) if work.sees(issue.repo)]
+    reverted_at = DROPS.of(state)[pull].at
+    return bool(issues) and all(
+        is_done(issue, state) and state.in_state_since.get(issue, 0) > reverted_at for issue in issues
+    )
 
 
 def _is_under_way(issue: IssueId, state: State) -> bool:

@@ -22,6 +22,8 @@ from bot.orchestrator.sync.sweeping import MAX_ITEMS_PER_SWEEP
 from bot.record.action import ActionId, Aspect, RefreshItemAspect, make_action_id
 from bot.record.inbound import Inbound, ItemRefreshSweepDue
 from bot.record.payload import Decided, Received
+from bot.state.feature_tables.reverts import REVERT_ISSUES
+from bot.state.feature_tables.stated_reverts import STATED_REVERTS
 from bot.state.model import State
 from bot.work.changes import (
     compute_display_fingerprint,
@@ -132,6 +134,9 @@ class FollowUps(FeatureWorker):
                 closer for item in [*affected_items] for closer in work.get_neighbours(item).closed_by
             )
             affected_items.update([master for master in work.masters if self._may_show_any(master, changed_items)])
+            reverts = (REVERT_ISSUES.of(state), STATED_REVERTS.of(before), STATED_REVERTS.of(state))
+            if any(item in table for item in seeds for table in reverts):
+                affected_items.update(work.masters)  # No link leads from a revert to the plans that name it.
             since = max(index for item, index in touched_items.items() if item in seeds)
             self._dirty |= dict.fromkeys(affected_items, since)
         if (

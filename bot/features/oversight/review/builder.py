@@ -40,6 +40,7 @@ from bot.features.oversight.review.issue_review import (
     read_text,
 )
 from bot.features.oversight.review.pin_review import describe_pins
+from bot.features.oversight.review.reverts import describe_reverts
 from bot.features.pulls.checks.rendering import describe_dependency_state, find_head_commit
 from bot.features.pulls.merging.findings.listing import (
     MergeScope,
@@ -149,6 +150,7 @@ def describe_review(
         wishes=describe_wishes(plan, audience, language, issues=(*covered, *missing), keeps_backticks=keeps_backticks),
         plan_review=describe_plan_review(plan, audience, language, keeps_backticks=keeps_backticks),
         harmed_branches=describe_harmful_landings(plan, audience, language, keeps_backticks=keeps_backticks),
+        reverts=describe_reverts(plan, audience, language),
         outside_users=_list_outside_users(warnings, audience, language),
         conversation=describe_conversation(plan, scope.comments, audience),
         decisions=_list_decisions(pulls),

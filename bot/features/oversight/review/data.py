@@ -16,6 +16,7 @@ from bot.findings.command_results import CommandResults
 from bot.findings.kinds import FindingKind
 from bot.findings.remark import Remark
 from bot.findings.wording import WordedVerdict
+from bot.orchestrator.say.reverts import RevertState
 from bot.record.pins import PackageChange
 from bot.record.proof import CommitProof
 from bot.state.feature_tables.merges import MergeStage
@@ -29,6 +30,16 @@ class NamedItem:
     title: str
     state: str | None
     url: str
+
+
+@frozen.dataclass(frozen=True, slots=True)
+class RevertRow:
+    """A notice that ``reverts`` take back or restore the merged ``pull_requests``, or have taken them back."""
+
+    state: RevertState
+    words: str
+    reverts: list[NamedItem]
+    pull_requests: list[NamedItem]
 
 
 @frozen.dataclass(frozen=True, slots=True)
@@ -307,6 +318,7 @@ class Review:
     wishes: list[WishRow]
     plan_review: PlanReviewReport | None
     harmed_branches: list[str]
+    reverts: list[RevertRow]
     outside_users: list[OutsideUsers]
     conversation: Conversation
     decisions: list[AgentDecision]

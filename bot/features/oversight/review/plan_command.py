@@ -50,6 +50,7 @@ from bot.orchestrator.inputs.situation import Situation, TextRequest
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.merge_sequence import MergeStep, is_pull
 from bot.orchestrator.say.merged_work import is_work_reverted
+from bot.orchestrator.say.reverts import render_revert_notices
 from bot.orchestrator.say.wording import truncate_list
 from bot.record.detail import FeatureDetail
 from bot.record.inbound import CommentWritten
@@ -178,7 +179,9 @@ def _render_plan(message: PlanShown, audience: Audience) -> str:
         return _render_merge_sequence(message, audience)
     evidence = PlanEvidence(message.item, audience)
     sections = evidence.render_sections() if evidence.has_verdicts_to_show else ()
-    return join_blocks((render_stage(message.item, audience), *sections, _render_merge_sequence(message, audience)))
+    stage = render_stage(message.item, audience)
+    reverts = render_revert_notices(message.item, audience, audience.language)
+    return join_blocks((stage, *reverts, *sections, _render_merge_sequence(message, audience)))
 
 
 def _render_merge_sequence(message: PlanShown, audience: Audience) -> str:

@@ -17,6 +17,7 @@ from bot.features.plans.rollup.texts import TEXTS
 from bot.github.writes.marker import hash_text
 from bot.orchestrator.say import mermaid
 from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.reverts import render_revert_notices
 from bot.orchestrator.say.wording import TEXTS as CORE
 from bot.orchestrator.say.wording import format_day, render_link_phrase, take_rows_that_fit
 from bot.record.inbound import RunSnapshot
@@ -83,6 +84,7 @@ def render_roll_up(
     bar_note = texts.tasks_beside_total(count=beside_count) if beside_count else ""
     parts = (
         heading,
+        *render_revert_notices(item, audience, audience.language),
         _render_master_status(item, audience, texts),
         _render_suggestions_reminder(data, audience, texts),
         _render_items_with_remarks(texts.in_progress(), data.in_progress, data, audience, texts),

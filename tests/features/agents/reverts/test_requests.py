@@ -166,6 +166,9 @@ def test_every_view_of_a_failed_revert_offers_the_repair_and_its_button_gives_it
     for view in (brief, harness.read_thread(plan), str(harness.ask(ListMerge(plan)).warnings)):
         assert ("ecos repair" in view, "ecos answer" in view, "Answer it" in view) == (True, False, False), view
     anna = Visitor(harness, "anna")
+    drop_path = f"/drop/gerivdb/{issue.replace('#', '/')}"
+    assert f'href="{drop_path}"' in anna.html("/")
+    assert parse_form_fields(anna.html(drop_path), "/actions/drop")
     form = parse_form_fields(anna.html(f"/issues/gerivdb/{issue.replace('#', '/')}"), "/actions/send-comments")
     assert anna.post("/actions/send-comments", **form).status_code == 303
     harness.settle()

@@ -12,6 +12,7 @@ from bot.features.oversight.awareness.stage.position import (
     StageCounts,
 )
 from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.reverts import RevertState, list_revert_notices
 from bot.text.markdown.strip import strip_markdown
 from bot.text.templates import MessageTemplates
 from bot.work.count import PlanCount, count_plan
@@ -38,6 +39,8 @@ class StageDescription:
     details: tuple[str, ...]
     """What the headline leaves out, such as "1 dropped"."""
     counts: StageCounts
+    revert: RevertState | None = None
+    """What reverts do to its merged work, unless ``condition`` says that all of it is reverted."""
     next_text: str = ""
     """The words on the button of the next step, which ``describe_plan_stage`` adds. Without any, there is none."""
     next_path: str = ""
@@ -69,15 +72,21 @@ def describe_position(
     shows_tasks = not shows_plan_count or counts.tasks > plan_count.also_open
     details += str(texts.details(counts=counts, shows_tasks=shows_tasks)).splitlines()
     details += map(strip_markdown, describe_left_out_repositories(plan, audience, language))
+    revert = next((notice.state for notice in list_revert_notices(plan, audience.work)), None)
+    if revert and condition in (PlanCondition.MERGED, PlanCondition.REVERTED):
+        label = texts.revert_label(state=revert.value)
+    else:
+        label = texts.label(condition=condition.value, awaited=awaited, has_work_left=has_work_left)
     return StageDescription(
         stage=stage,
         condition=condition,
         is_held=condition in OBSTRUCTED_CONDITIONS,
         has_work_left=has_work_left,
-        label=str(texts.label(condition=condition.value, awaited=awaited, has_work_left=has_work_left)),
+        label=str(label),
         headline=str(texts.headline(condition=condition.value, stage=stage.value, counts=counts, has_total=has_total)),
         details=tuple(details),
         counts=counts,
+        revert=revert,
     )
 
 

@@ -81,6 +81,7 @@ from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_sequence import is_pull
 from bot.orchestrator.say.merged_work import is_work_reverted
+from bot.orchestrator.say.reverts import render_revert_notices
 from bot.record.merge_tests import MergeTestRegistration, RepositoryPattern
 from bot.record.plain import to_plain
 from bot.record.snapshots import Actor
@@ -90,6 +91,7 @@ from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeS
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
 from bot.state.views import get_issue_ref
+from bot.text.markdown.strip import strip_markdown
 from bot.text.templates import Markdown
 
 STANDS_BACK_MESSAGE = "This installation stands back for another one. Merge there, or run `ecos takeover`."
@@ -259,6 +261,7 @@ def describe_merge(
         warnings=tuple(_make_warning_row(warning, audience) for warning in warnings),
         is_merged=listing.is_merged,
         is_reverted=is_work_reverted(item, audience.work),
+        reverts=tuple(map(strip_markdown, render_revert_notices(item, audience, language))),
         listed_at=audience.now or 0,
         summary=None if is_running else summarize_merge(item, audience, reader),
         waits_for_runner=request is not None and is_waiting_only_for_runner(request, state),
