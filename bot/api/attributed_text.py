@@ -18,6 +18,7 @@ from bot.state.feature_tables.approvals import (
     list_bot_editors,
 )
 from bot.state.feature_tables.claims import ClaimHolder
+from bot.state.feature_tables.reverts import has_title_of_revert
 from bot.state.model import State
 from bot.state.own_texts import is_users_account, is_users_description, is_users_login, may_be_edited_by_others
 from bot.text.hidden_markup.removal import strip_hidden_markup
@@ -167,7 +168,11 @@ class TextTrustChecker(ABC):
         body = replace(body, has_foreign_markup=not is_users_own)
         if approval is not None and body.origin != "maintainer":
             body = replace(body, readable=True, approved_by=approval.by.login)
-        return replace(body, source=self.get_stored_text(snapshot.title), markdown=False), body
+        title = replace(body, source=self.get_stored_text(snapshot.title), markdown=False)
+        if approval is None and has_title_of_revert(item, self.state):
+            # It quotes the title of the work, which anybody may have written.
+            title = replace(title, origin="agent", readable=False)
+        return title, body
 
     async def _classify_author(self, author: Actor, repo: RepoId) -> TextOrigin:
         """Return whether ``author`` is a maintainer, an agent or an outsider in ``repo``.

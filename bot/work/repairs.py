@@ -58,8 +58,8 @@ def would_request_start_repair(pull: IssueId, work: WorkModel) -> bool:
         return False
     if issue != pull and find_intervention_reason(issue, state) in BUDGET_EXHAUSTED_NEEDS:
         return False
-    # A script does not read the request, so it would end with the same question. A revert goes to an agent.
-    if find_script(issue, state) not in ("", REVERT_PROFILE) and find_open_question(issue, state):
+    # A script does not read the request, so it would end with the same question.
+    if ignores_feedback(issue, state) and find_open_question(issue, state):
         return False
     reasons = work.explain_status(issue).reasons
     lasting = (reason for reason in reasons if issue.repo != pull.repo or not _is_lifted_by_request(reason))
@@ -85,9 +85,15 @@ def has_revert_failed(issue: IssueId, state: State) -> bool:
 
 
 def is_by_script(pull: IssueId, state: State) -> bool:
-    """Return whether a repair of ``pull`` only runs a script again, which reads no remark."""
+    """Return whether a repair of ``pull`` that no person has asked for only runs a script again."""
     issue = find_issue_for_repair(pull, state)
     return issue is not None and bool(find_script(issue, state))
+
+
+def ignores_feedback(item: IssueId, state: State) -> bool:
+    """Return whether feedback on an issue or pull request only runs a script. A revert's goes to agents."""
+    issues = filter(None, (item, find_issue_for_repair(item, state)))
+    return any(find_script(issue, state) not in ("", REVERT_PROFILE) for issue in issues)
 
 
 def _is_lifted_by_request(reason: StatusReason) -> bool:

@@ -4,6 +4,8 @@ from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Instant, IssueId
 from bot.record.reverts import RevertTask
 from bot.record.snapshots import Actor
+from bot.state.feature_tables.batches import BATCH_ISSUES
+from bot.state.feature_tables.claims import list_issues_closed_by
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 
@@ -27,6 +29,18 @@ def find_revert_task(issue: IssueId, state: State) -> RevertTask | None:
     """Return what ``issue`` takes back, whether a script or an agent does that."""
     row = REVERT_ISSUES.of(state).get(issue)
     return row.task if row else None
+
+
+def is_revert_plan(plan: IssueId, state: State) -> bool:
+    """Return whether ``ecos revert`` has opened ``plan``."""
+    batches = filter(None, map(BATCH_ISSUES.of(state).get, REVERT_ISSUES.of(state)))
+    return any(batch.plan == plan for batch in batches)
+
+
+def has_title_of_revert(item: IssueId, state: State) -> bool:
+    """Return whether ``item`` is the plan or a pull request of ``ecos revert``, and so is named after the work."""
+    reverts = REVERT_ISSUES.of(state)
+    return is_revert_plan(item, state) or any(issue in reverts for issue in list_issues_closed_by(item, state))
 
 
 def is_restored(issue: IssueId, state: State) -> bool:

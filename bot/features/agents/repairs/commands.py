@@ -31,6 +31,7 @@ from bot.features.agents.repairs.script_reruns import (
     RevertGivenToAgents,
     can_give_revert_to_agents,
     can_rerun_script,
+    give_revert_to_agents,
     rerun_script,
 )
 from bot.features.agents.repairs.tracking import list_repair_read_keys
@@ -391,6 +392,9 @@ def admit_request(
     if issue == pull and find_intervention_reason(issue, state) in BUDGET_EXHAUSTED_NEEDS:
         # No plain comment answers on a person's pull request, so the request does.
         return CommandAnswer(reply, (*count_facts, QuestionAnswered(pull, QuestionAnswer(login, situation.now))))
+    if request.by and (given := give_revert_to_agents(issue, request.by, state)):
+        count_facts = (*given, *count_facts)
+        situation = situation.with_facts_applied(given)
     with_request = situation.with_facts_applied(count_facts).known
     if _is_agent_at_work(issue, state) and request not in list_postponed_requests(pull, issue, with_request):
         reply = reply or RemarkNoted(issue, is_at_work=True)

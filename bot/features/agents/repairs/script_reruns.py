@@ -34,9 +34,14 @@ class RevertGivenToAgents(Fact):
 
 
 def can_give_revert_to_agents(issue: IssueId, state: State) -> bool:
-    """Return whether ``issue`` is a revert that ecos has tried without a model, and is not trying now."""
+    """Return whether ``issue`` is a revert that ecos has tried without a model, and whose first try has ended."""
     run = AGENT_RUNS.of(state).get(issue)
-    return find_script(issue, state) == REVERT_PROFILE and run is not None and not run.is_running
+    return find_script(issue, state) == REVERT_PROFILE and run is not None and bool(run.pull or not run.is_running)
+
+
+def give_revert_to_agents(issue: IssueId | None, by: Actor, state: State) -> tuple[Fact, ...]:
+    """Return the facts with which feedback on ``issue`` reaches an agent, if the script of reverts still has it."""
+    return (RevertGivenToAgents(issue, by),) if issue and can_give_revert_to_agents(issue, state) else ()
 
 
 def can_rerun_script(issue: IssueId, state: State) -> bool:

@@ -7,6 +7,7 @@ from bot.basics.vocabulary import CommentId, Instant, IssueId, ItemKind, Permiss
 from bot.features.agents.claims.inbounds import ClaimDue, WorkCalled
 from bot.features.agents.claims.of_repairs.counting import build_count_facts, reset_count_for_request
 from bot.features.agents.claims.of_repairs.facts import ConflictSeen, RecountDue, RepairNoted
+from bot.features.agents.repairs.script_reruns import give_revert_to_agents
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
@@ -47,6 +48,8 @@ def track_repairs(inbound: Inbound, situation: Situation) -> Decision:
         after = replace(before, maker=find_pull_maker(pull, state)) if lacks_maker else before
         after = _apply_inbound_to_repair(after, inbound, situation)
         if after.maker and _has_new_change_request_from_person(before, after):
+            if reviewer := after.requests[-1].by:
+                facts += give_revert_to_agents(find_issue_for_repair(pull, state), reviewer, state)
             facts += build_count_facts(reset_count_for_request(after), pull, state)
         elif after != before:
             facts.append(RepairNoted(pull, after))

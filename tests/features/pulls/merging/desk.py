@@ -50,7 +50,7 @@ class MergeHarness(AgentHarness):
         self, *, polls=False, token="ghp_anna", draft=False, policy=MERGE_ENABLED_POLICY, store=None, seed=0, **more
     ):
         self.polls = polls
-        course = SimulationSettings(seed=seed)
+        course = more.pop("course", None) or SimulationSettings(seed=seed)
         if polls:
             course = replace(course, limits=ReplicaLimits(polling=PollingSettings()), token=token)
         super().__init__(policy=policy, store=store or build_store(), course=course, **more)

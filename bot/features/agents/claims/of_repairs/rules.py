@@ -13,6 +13,7 @@ from bot.features.agents.claims.messages import WorkRefusalReason
 from bot.features.agents.claims.of_repairs.counting import build_count_facts, count_failed_repairs, count_new_repair
 from bot.features.agents.claims.of_repairs.facts import RepairBegun, RepairNoted
 from bot.record.kind import Fact
+from bot.record.reverts import REVERT_PROFILE
 from bot.state.feature_tables.agents import find_agent_by_bot_login
 from bot.state.feature_tables.attempts import are_in_one_chain, is_claimed_by_runner
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, ClaimHolder, ClaimStage
@@ -27,6 +28,7 @@ from bot.state.feature_tables.repairs import (
     list_repair_causes,
     list_repairable_failures,
 )
+from bot.state.feature_tables.run_requests import find_script
 from bot.state.model import State
 
 
@@ -60,6 +62,8 @@ def may_take_repair(holder: ClaimHolder, item: IssueId, pull: IssueId, state: St
         return False
     if has_repair_priority(holder, item, pull, state):
         return True
+    if repair.maker == REVERT_PROFILE and not find_script(item, state):
+        return True  # A person has given the revert to agents, so its script does not come back.
     needed_since = min(cause.at for cause in list_repair_causes(pull, state))
     if claim:
         is_paused = BarrierChecker(claim.holder, state).capacity == 0

@@ -12,6 +12,7 @@ from bot.features.agents.runs.turn import DAILY_LIMITS, Mover, Turn, TurnCause
 from bot.features.agents.runs.turns.chain import choose_in_chain
 from bot.features.agents.runs.turns.live_facts import LiveFacts, Runner
 from bot.features.agents.runs.turns.start import StartChecker
+from bot.record.reverts import REVERT_PROFILE
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
 from bot.state.feature_tables.attempts import AGENT_RUNS, is_claimed_by_runner
 from bot.state.feature_tables.batches import BATCH_ISSUES
@@ -169,6 +170,8 @@ class StartTurnFinder:
             return Runner(script, is_script=True)
         run = AGENT_RUNS.of(self._state).get(issue)
         last_profile = run.attempts[-1].profile if run and run.attempts else UNKNOWN_PROFILE
+        if last_profile == REVERT_PROFILE:  # The revert was given to agents since.
+            return Runner(UNKNOWN_PROFILE)
         return Runner(self._find_requested_profile(issue) or (run.chain[0] if run and run.chain else last_profile))
 
     @cached_property

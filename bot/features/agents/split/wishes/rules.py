@@ -5,8 +5,9 @@ from collections.abc import Iterator
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Index, Instant, IssueId, Permission
 from bot.features.agents.repairs.commands import admit_request, list_request_read_keys
+from bot.features.agents.repairs.hold_lifting import lift_holds_for_repair_request
 from bot.features.agents.repairs.remark_comments import PostRemark
-from bot.features.agents.repairs.script_reruns import can_rerun_script, rerun_script
+from bot.features.agents.repairs.script_reruns import can_rerun_script, give_revert_to_agents, rerun_script
 from bot.features.agents.repairs.wishes import admit_wish, format_request_key
 from bot.features.agents.split.wishes.inbounds import Handover, WishAdvanced, WishSubmitted
 from bot.features.agents.split.wishes.steps import is_planner_busy
@@ -70,6 +71,9 @@ def decide_advanced_wish(inbound: Inbound, situation: Situation) -> Decision:
             requested = _request_repair(plan, wish, handover, situation)
             situation = situation.with_facts_applied(requested)
             facts += requested
+        elif given := give_revert_to_agents(handover.recipient, wish.by, situation.known):
+            facts += given
+            facts += lift_holds_for_repair_request(handover.recipient, wish.by.login, situation.known, situation.now)
         elif can_rerun_script(handover.recipient, situation.known):
             facts.append(rerun_script(handover.recipient, wish.by.login, situation.known, situation.now))
         else:

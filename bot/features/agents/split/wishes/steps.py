@@ -14,6 +14,7 @@ from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.comment_receipts import list_handed_versions, map_delivered_versions, name_wish_version
 from bot.state.feature_tables.joint_runs import has_state
+from bot.state.feature_tables.reverts import REVERT_ISSUES
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, RunRequest, find_script
 from bot.state.feature_tables.wishes import Wish, WishStage
 from bot.state.model import State
@@ -62,6 +63,7 @@ def address_wish(wish: Wish, concerned: Sequence[IssueId], permitted: Container[
         item
         for item in recipients
         if not (item in AGENT_RUNS.of(state) or item in CLAIMS.of(state) or find_pull_for_wish(item, state))
+        if item not in REVERT_ISSUES.of(state)  # Its first attempt reads nothing.
     )
     missed = tuple(item for item in concerned if item not in recipients)
     return replace(wish, recipients=recipients, pending=recipients, unbegun=unbegun, missed=missed)
@@ -83,6 +85,8 @@ def hand_over(plan: IssueId, before: Wish, wish: Wish, state: State) -> WishAdva
         elif (pull := find_pull_for_wish(item, state)) is None:
             if can_rerun_script(item, state) and item not in wish.unbegun:
                 handovers.append(Handover(item, item))
+                if item in REVERT_ISSUES.of(state):  # It goes to an agent, who is yet to read the wish.
+                    pending.append(item)
             else:
                 pending.append(item)
         elif item in wish.unbegun:

@@ -14,11 +14,11 @@ from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.record.text import read_span
-from bot.state.feature_tables.run_requests import find_script
 from bot.state.feature_tables.wishes import Wish, WishNoted, list_early_remarks, list_wishes
 from bot.text.markdown.strip import strip_markdown
 from bot.text.plain import to_plain_line
 from bot.text.templates import Markdown, MessageTemplates
+from bot.work.repairs import ignores_feedback
 from bot.work.wishes import list_open_issues
 
 TEXTS = MessageTemplates(__file__)
@@ -104,7 +104,8 @@ def _render_report(report: WishReported, audience: Audience) -> str:
 def _render_acceptance(accepted: WishAccepted, audience: Audience) -> str:
     name = audience.render_short_name(accepted.item)
     command = f"/ecos plan {name}" if audience.where else f"ecos plan '{name}'"
-    has_script = any(find_script(issue, audience.state) for issue in list_open_issues(accepted.item, audience.state))
+    issues = list_open_issues(accepted.item, audience.state)
+    has_script = any(ignores_feedback(issue, audience.state) for issue in issues)
     return TEXTS[audience.language].accepted(command=command, has_script=has_script)
 
 

@@ -14,6 +14,7 @@ from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
 from bot.record.text import read_span
 from bot.state.feature_tables.joint_runs import has_state
+from bot.state.feature_tables.reverts import is_revert_plan
 from bot.state.feature_tables.wishes import WISHES, Wish, WishStage, list_wishes, may_grow_by_wish
 from bot.state.model import State
 
@@ -66,7 +67,8 @@ class WishWatcher(FeatureWorker):
         is_due = wish.stage is WishStage.WAITING and has_state(plan, ItemState.OPEN, state)
         is_chosen = self._context.planning_profile or has_planner(self._context)
         agent = steps.choose_earlier_planner(plan, wish, state) if is_due and not is_chosen else ""
-        if is_due and has_planner(self._context, agent):
+        # A revert gets no further issues, and no planner may read its title without an approval.
+        if is_due and has_planner(self._context, agent) and not is_revert_plan(plan, state):
             if steps.is_planner_busy(plan, state):
                 return WishAdvanced(plan, wish, wish)
             request = steps.choose_run_request(plan, wish, state)

@@ -23,11 +23,10 @@ from bot.record.clients import REMARK_REASONS
 from bot.record.link import Origin
 from bot.state.feature_tables.comment_receipts import map_delivered_versions
 from bot.state.feature_tables.repairs import is_persons_pull, list_open_repair_requests, takes_remarks
-from bot.state.feature_tables.run_requests import find_script
 from bot.state.model import State
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.images import list_image_addresses
-from bot.work.repairs import is_by_script
+from bot.work.repairs import ignores_feedback
 
 MAX_SHOWN_CHARS = 2_000
 _SENTENCE_BREAK = re.compile(r"[.!?;]\s|\n")
@@ -148,18 +147,13 @@ def _wait_for_any(recipients: Sequence[Recipient], comment: ThreadComment) -> _W
     )
 
 
-def _is_work_of_script(item: IssueId, state: State) -> bool:
-    """Return whether the issue or pull request ``item`` is done by a script, which reads no comment."""
-    return bool(find_script(item, state)) or is_by_script(item, state)
-
-
 def _judge_comments(comments: Sequence[ThreadComment], thread: Thread, state: State) -> Iterator[JudgedComment]:
     deliveries = [map_delivered_versions(recipient.issue, state) for recipient in thread.recipients]
     for comment in comments:
         waits = [*_list_waits(comment, thread, state)]
         is_sent = bool(waits) and all(wait.is_sent for wait in waits)
         addresses = dict.fromkeys(item for wait in waits for item in wait.send_to)
-        send_to = tuple(item for item in addresses if not _is_work_of_script(item, state))
+        send_to = tuple(item for item in addresses if not ignores_feedback(item, state))
         version = comment.version
         tokens = sorted(delivered[version][0].token for delivered in deliveries if version in delivered)
         text = strip_hidden_text(comment.body).strip()

@@ -21,7 +21,7 @@ from bot.state.feature_tables.repairs import (
 )
 from bot.state.feature_tables.run_requests import is_meant_for_runner
 from bot.state.model import State
-from bot.work.repairs import is_by_script, will_be_repaired, would_request_start_repair
+from bot.work.repairs import ignores_feedback, will_be_repaired, would_request_start_repair
 from bot.work.status import WorkModel, build_work_for_readers
 
 
@@ -58,7 +58,7 @@ def may_offer_repair(pull: IssueId, state: State) -> bool:
 
 def may_ask_agent(pull: IssueId, state: State) -> bool:
     """Return whether ``ecos repair`` would bring ``pull`` to an agent. A script would only give its result again."""
-    return may_offer_repair(pull, state) and not is_by_script(pull, state)
+    return may_offer_repair(pull, state) and not ignores_feedback(pull, state)
 
 
 def _may_push_for_person(pull: IssueId, state: State) -> bool:

@@ -11,6 +11,7 @@ from bot.runner_api.plan_reviews import PlanIssue
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import find_joined_pull, list_run_members
 from bot.state.feature_tables.plan_reviews import PlanReview
+from bot.state.feature_tables.reverts import is_revert_plan
 from bot.state.model import State
 from bot.state.own_texts import is_copy_of_given_plan
 from bot.state.views import get_issue_ref
@@ -28,13 +29,21 @@ class PlanText:
     text: str
 
 
+_REVERT_TEXT = PlanText(
+    "Revert merged work",
+    "Each issue takes back the merged pull requests that its title names, with their tests and required versions. "
+    "All that was merged later must stay, and keep working.",
+)
+
+
 async def read_vouched_text(caller: Caller, plan: IssueId) -> PlanText | None:
     """Return the whole text of ``plan``, if agents may read it. Raises Outage."""
     snapshot = caller.state.items.get(plan)
     if snapshot is None:
         return None
     if not (is_copy_of_given_plan(plan, caller.state, caller.get_stored_text) or await is_text_trusted(caller, plan)):
-        return None
+        # A revert's own title quotes that of the work, which anybody may have written.
+        return _REVERT_TEXT if is_revert_plan(plan, caller.state) else None
     if caller.state.items.get(plan) != snapshot:
         raise Outage("the plan has just changed")
     whole = read_plan_version(plan, get_plan_version(plan, caller.state), caller.state, caller.get_stored_text)
