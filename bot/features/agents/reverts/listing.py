@@ -35,6 +35,7 @@ from bot.orchestrator.say.merged_work import find_work
 from bot.record.reverts import MergedChange, RevertTask
 from bot.state.base_branches import find_configured_base, is_side_branch
 from bot.state.feature_tables.joint_runs import has_state
+from bot.state.feature_tables.reverts import REVERT_ISSUES
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
@@ -88,8 +89,8 @@ class _RevertLister:
             return RevertList(item, RevertRefusal.NOTHING_MERGED)
         if is_being_filed(item, merged, self._state):
             return RevertList(item, RevertRefusal.UNDERWAY)
-        earlier = reverted_work.map_earlier_reverts(self._state)
-        self._staying += (earlier[pull] for pull in merged if pull in earlier)
+        earlier = reverted_work.map_earlier_reverts(merged, self._state)
+        self._staying += earlier.values()
         pulls_by_repo: dict[RepoId, list[MergeablePull]] = {}
         for pull, shown in merged.items():
             if pull not in earlier:
@@ -102,7 +103,9 @@ class _RevertLister:
         if home is None:
             return RevertList(item, RevertRefusal.NO_HOME)
         listed = RevertList(item, home=home, parts=self._sort_parts(parts), staying=staying)
-        return self._add_other_work(listed, merged, earlier)
+        # What a person has reverted on GitHub is still to be done, so its issues and plans are not dropped.
+        leaving = [pull for pull, row in earlier.items() if row.revert in REVERT_ISSUES.of(self._state)]
+        return self._add_other_work(listed, merged, leaving)
 
     async def _fetch_merged_pulls(self) -> dict[IssueId, MergeablePull]:
         """Fetch the merged pull requests of the work. One that ecos takes to be open may have been merged just now."""

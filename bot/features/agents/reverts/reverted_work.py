@@ -8,7 +8,6 @@ from bot.orchestrator.say.merged_work import find_work, is_merged
 from bot.orchestrator.say.reverts import PullRevert, find_pull_revert, find_revert_plan
 from bot.state.feature_tables.drops import is_reverted
 from bot.state.feature_tables.reverts import REVERT_ISSUES, find_revert_task
-from bot.state.feature_tables.stated_reverts import STATED_REVERTS, list_revert_targets
 from bot.state.feature_tables.uses import list_uses
 from bot.state.model import State
 from bot.work.endings import is_dropped, is_open
@@ -24,11 +23,8 @@ def has_work_to_revert(item: IssueId, work: WorkModel) -> bool:
     return any(is_merged(part, state) and not find_pull_revert(part, state) for part in find_work(item, work))
 
 
-def map_earlier_reverts(state: State) -> dict[IssueId, StayingPull]:
-    """Map each pull request that a revert has taken back, or is taking back, to that fact."""
-    rows = REVERT_ISSUES.of(state).items()
-    pulls = {IssueId(issue.repo, number) for issue, row in rows for number in row.task.list_pull_numbers()}
-    pulls.update(pull for revert in STATED_REVERTS.of(state) for pull in list_revert_targets(revert, state))
+def map_earlier_reverts(pulls: Iterable[IssueId], state: State) -> dict[IssueId, StayingPull]:
+    """Map those of the merged ``pulls`` that a revert has taken back, or is taking back, to that fact."""
     return {
         pull: StayingPull(pull, StayReason.REVERTED if found.is_merged else StayReason.BEING_REVERTED, found.revert)
         for pull in pulls

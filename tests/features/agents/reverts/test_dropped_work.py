@@ -45,7 +45,7 @@ def test_all_views_call_a_pull_request_reverted_from_the_same_moment_and_none_of
 
     def ask_views():
         work = build_work_for_readers(harness.state, None)
-        stays_as_reverted = map_earlier_reverts(harness.state)[pull].reason is StayReason.REVERTED
+        stays_as_reverted = map_earlier_reverts([pull], harness.state)[pull].reason is StayReason.REVERTED
         return {is_dropped(pull, harness.state), is_work_reverted(pull, work), stays_as_reverted}
 
     with monkeypatch.context() as patch:  # The revert is merged, and ecos has yet to decide on that.
