@@ -34,7 +34,7 @@ def test_plan_is_merged_until_its_last_revert_and_then_reverted_in_every_view():
     *others, last = harness.list_revert_issues()
     for issue in others:
         harness.merge_revert(issue)
-    assert "is merged." in read_page(harness, "review", plan)
+    assert "This is merged, and a revert is open." in read_page(harness, "review", plan)
     assert not harness.ask(ListMerge(plan)).is_reverted
 
     harness.merge_revert(last)
