@@ -86,6 +86,8 @@ class FindingKind(StrEnum):
     RERUN_DUE = "rerun-due", Weight.UNFINISHED
     UNREAD_COMMAND = "unread-command", Weight.UNFINISHED
     SEEMS_DROPPED = "seems-dropped", Weight.UNFINISHED
+    BUILDS_ON_REVERT = "builds-on-revert", Weight.UNFINISHED
+    """It builds on merged work that an open revert takes back."""
     NEW_SOURCE = "new-source", Weight.UNFINISHED
     COPY_OUTDATED = "copy-outdated", Weight.UNFINISHED
     OUTSIDE_USERS = "outside-users", Weight.UNFINISHED

@@ -195,6 +195,14 @@ def drop_issue_in_title(night):
     night.act_and_settle(acts.CloseIssue, "anna", dropped, False)
 
 
+def revert_earlier_work(night):
+    night.act(acts.OpenPull("anna", WAZAA, "An index", f"Part of gerivdb/{night.plan}", 100, {"index": "1"}))
+    night.act(acts.MergePull("anna", WAZAA, 100))
+    night.push(SOUND)
+    night.act(acts.OpenPull("anna", WAZAA, "No index", "Reverts #100", 900, {"index": ""}))
+    night.settle()
+
+
 def try_pins_with_new_source(night):
     push_library_and_user(night)
     library = night.get_item_id(night.pulls[API])
@@ -353,6 +361,7 @@ CASES = {
     FindingKind.RERUN_DUE: merge_dependency_of_failed_build,
     FindingKind.UNREAD_COMMAND: lose_webhook_of_command,
     FindingKind.SEEMS_DROPPED: drop_issue_in_title,
+    FindingKind.BUILDS_ON_REVERT: revert_earlier_work,
     FindingKind.NEW_SOURCE: try_pins_with_new_source,
     FindingKind.COPY_OUTDATED: change_source_of_copy,
     FindingKind.OUTSIDE_USERS: change_library_with_user,

@@ -16,7 +16,7 @@ from bot.text.markdown.strip import strip_markdown
 from bot.work.status import build_work_for_readers
 from tests.dashboard.visitor import Visitor, parse_form_fields
 from tests.features.agents.reverts.harness import RevertHarness
-from tests.features.pulls.merging.desk import SECOND, THIRD
+from tests.features.pulls.merging.desk import FIRST, SECOND, THIRD
 
 pytestmark = pytest.mark.slow
 
@@ -138,3 +138,30 @@ def test_confirmation_links_to_the_pull_requests_and_can_be_cancelled():
     assert parse_form_fields(page, "/actions/revert")
     assert '/gerivdb/FLUENCE/issues/900"' in page
     assert f'href="{format_path("masters", harness.plan)}">Cancel</a>' in page
+
+
+def list_warned_pulls(harness, pulls):
+    notes = {pull: " ".join(row.note for row in harness.ask(ListMerge(pull)).warnings) for pull in pulls}
+    return [pull for pull in pulls if "builds on work that is being reverted" in notes[pull]]
+
+
+@pytest.mark.guard
+def test_merge_warns_of_work_that_builds_on_what_is_being_reverted():
+    harness = RevertHarness()
+    part_of_plan = f"Part of gerivdb/{harness.plan}"
+    indirect = harness.open_pull("WAZAA", "Use the last part", f"Depends-On: gerivdb/{harness.issues[2]}")
+    same_repository = harness.open_pull("DevTools", "Go on", part_of_plan)
+    other_repository = harness.open_pull("FLUENCE", "Go on elsewhere", part_of_plan)
+    unrelated = harness.open_pull("DevTools", "Something else", "")
+    pulls = [indirect, same_repository, other_repository, unrelated]
+    assert list_warned_pulls(harness, pulls) == []
+
+    revert, (issue,) = harness.request_revert(FIRST)
+    assert list_warned_pulls(harness, pulls) == [indirect, same_repository]
+    assert f"The merge of {revert} will take back {FIRST}." in harness.ask(ListMerge(indirect)).warnings[0].note
+
+    harness.act_and_settle(acts.CloseIssue, "anna", issue, False)
+    assert list_warned_pulls(harness, pulls) == []
+
+    harness.request_revert(harness.plan)
+    assert list_warned_pulls(harness, pulls) == [indirect, same_repository, other_repository]

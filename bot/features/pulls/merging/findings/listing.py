@@ -6,6 +6,7 @@ from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import ChangeReach, IssueId, RepoId
 from bot.features.pulls.merging.comments.answers import list_answered_remarks
 from bot.features.pulls.merging.comments.report import CommentReport
+from bot.features.pulls.merging.findings.open_reverts import list_revert_findings
 from bot.features.pulls.merging.findings.reviewed_heads import has_outdated_result
 from bot.features.pulls.merging.observed.dropped_work import list_drop_findings
 from bot.features.pulls.merging.observed.observed_findings import OBSERVED_KINDS, ObservedFinding, put_removals_first
@@ -118,6 +119,7 @@ def list_findings(scope: MergeScope, audience: Audience) -> list[Finding]:
         *_list_answers_without_change(pulls, scope.comments, audience),
         *(finding for finding in observed if not (finding.kind is FindingKind.MISSING and finding.item in asking)),
         *filter(None, (find_rerun_by_hand(pull, audience.state) for pull in pulls)),
+        *list_revert_findings(pulls, audience.work),
         *_list_new_sources(pulls.values()),
         *_list_outside_users(pulls.values(), audience),
     ]

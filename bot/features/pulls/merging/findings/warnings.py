@@ -6,6 +6,7 @@ from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, Language, RepoId
 from bot.features.pulls.merging.comments.sending import format_sending_command
 from bot.features.pulls.merging.findings.listing import OpenQuestion, PlanObjection, UsersFinding
+from bot.features.pulls.merging.findings.open_reverts import RevertFinding
 from bot.features.pulls.merging.outside.texts import describe_outside_users
 from bot.features.pulls.merging.request.repair_advice import may_ask_agent
 from bot.features.pulls.merging.texts import TEXTS as MERGE_TEXTS
@@ -14,6 +15,7 @@ from bot.findings.kinds import FindingKind, Weight
 from bot.findings.remark import Remark
 from bot.findings.wording import TEXTS, word_finding
 from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.wording import render_item_names
 from bot.record.comment import build_comment_anchor
 from bot.state.feature_tables.claims import find_closing_pull
 from bot.state.model import State
@@ -84,6 +86,9 @@ def _add_circumstances(words: str, warning: Finding, audience: Audience, languag
     match warning:
         case UsersFinding(library=library) if library:
             return describe_outside_users(library, warning.unread, audience, language)
+        case RevertFinding(bases=bases, reverts=reverts):
+            names = {"reverts": render_item_names(reverts, audience), "pulls": render_item_names(bases, audience)}
+            return " ".join((words, str(TEXTS[language].reverted_by(**names))))
         case PlanObjection(is_outdated=True):
             return str(say.outdated_objection())
         case OpenQuestion(item=issue) if issue and has_revert_failed(issue, audience.state):
