@@ -68,12 +68,17 @@ async def test_terminal_restores_both_trees_and_the_pin_but_keeps_an_unrelated_c
         await merged.plan.skip_minutes(1)
         assert (merged.plan.is_merged(APP_REVERT_PULL), merged.list_dropped_issues()) == (False, [])
 
+        for command in ("status", "plan"):
+            assert "Being reverted: the merge of" in await merged.plan.run_command(command, PLAN)
+        (notice,) = json.loads(await merged.plan.run_command("status", PLAN, "--json"))["reverts"]
+        assert (notice["state"], len(notice["pull_requests"])) == ("being-reverted", 2)
+
         merge_list = await merged.plan.request_merge(REVERT_PLAN)
         assert [row.item for row in merge_list.pulls] == [APP_REVERT_PULL, LIBRARY_REVERT_PULL]
         assert not merge_list.warnings
         await merged.finish_merge()
         await check_work_is_gone(merged)
-        assert "Reverted already" in await merged.plan.run_command("revert", PLAN, "--yes")
+        assert f"run `ecos revert '{REVERT_PLAN}'`" in await merged.plan.run_command("revert", PLAN, "--yes")
 
 
 @pytest.mark.parametrize("language", ["en", pytest.param("fr", marks=pytest.mark.long)])
