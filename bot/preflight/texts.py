@@ -1,6 +1,9 @@
 """Words a preflight for the terminal and the dashboard. The results are plain text, with commands in backticks."""
 
+import sys
 from collections.abc import Sequence
+
+import yaml
 
 from bot.basics.errors import UserMistake
 from bot.basics.frozen import replace
@@ -108,7 +111,41 @@ def classify_base_test(test: BaseTest) -> str:
 
 
 def describe_base_test(test: BaseTest, language: Language = Language.ENGLISH) -> str:
-    """Say how the test of a base branch has ended, or that it has not."""
+    """Say how the test of a base branch has ended, or that it has not, and which local files it may lack."""
+    return _add_local_files_advice(describe_base_outcome(test, language), test, language)
+
+
+def _add_local_files_advice(sentence: str, test: BaseTest, language: Language) -> str:
+    if not test.unlisted_env_files:
+        return sentence
+    separator = " " if sentence.endswith(".") else " — "  # A full stop would seem to belong to the log's path.
+    line = yaml.safe_dump(_build_local_files_keys(test), default_flow_style=True, allow_unicode=True, width=sys.maxsize)
+    return f"{sentence}{separator}{_describe_env_files(test, language)} `{line.strip()[1:-1]}`"
+
+
+def format_local_files_advice(test: BaseTest) -> list[str]:
+    """Return the advice of ``describe_base_test`` for a terminal, with lines to paste into the profiles."""
+    if not test.unlisted_env_files:
+        return []
+    lines = yaml.safe_dump({test.profile: _build_local_files_keys(test)}, allow_unicode=True, width=sys.maxsize)
+    return [_describe_env_files(test, Language.ENGLISH), *lines.splitlines()]
+
+
+def _describe_env_files(test: BaseTest, language: Language) -> str:
+    files = ", ".join(f"`{path}`" for path in test.unlisted_env_files)
+    return _render("env_files", language, files=files, profile=test.profile, profiles_file=test.profiles_file)
+
+
+def _build_local_files_keys(test: BaseTest) -> dict[str, object]:
+    name = test.repository.partition("/")[2]
+    sources = {path: f"~/code/{name}/{path}" for path in test.unlisted_env_files}
+    return {"repositories": {test.repository: {"local_files": sources}}}
+
+
+def describe_base_outcome(test: BaseTest, language: Language = Language.ENGLISH) -> str:
+    if test.hidden_causes:
+        causes = ". ".join(test.hidden_causes)
+        return _render("hidden_programs", language, repository=test.repository, branch=test.branch, causes=causes)
     outcome = classify_base_test(test)
     detail = test.detail
     if outcome == "checks-nothing":
@@ -133,6 +170,11 @@ def describe_base_test(test: BaseTest, language: Language = Language.ENGLISH) ->
     return f"{sentence} {_render('uncovered', language, folders=', '.join(folders))}"
 
 
+def describe_repeated_cause(test: BaseTest) -> str:
+    """Say on a terminal that ``test`` has not run, for a cause that was printed before."""
+    return f"{test.repository} could not be tested on {test.branch}, for the cause above."
+
+
 def _name_with_ending(result: CommandResult, test: BaseTest) -> str:
     return f"`{result.command}`" if test.lacks_program_of(result) else f"`{result.command}` ({result.ending})"
 
@@ -150,10 +192,11 @@ def describe_other_clone(test: BaseTest, language: Language = Language.ENGLISH) 
 
 def summarize_base_test(test: BaseTest, language: Language = Language.ENGLISH) -> str:
     """Say how the test of a base branch has ended. Of mere advice, say only where to read it."""
-    if test.has_problem and not test.stops_work:
-        return _render(
+    if test.has_problem and not (test.stops_work or test.hidden_causes):
+        summary = _render(
             "base_advice", language, repository=test.repository, log=test.log, programs=_format_programs(test)
         )
+        return _add_local_files_advice(summary, test, language)
     return describe_base_test(test, language)
 
 
@@ -165,6 +208,8 @@ def describe_command_outcome(
     The failures of a command in which no test passes are called errors, since it may be a type checker.
     ``is_program_named`` means that a sentence beside this one names the missing program.
     """
+    if result.hidden_cause:
+        return _render("cannot_start", language)
     if is_program_named:
         return _render("lacks_program", language)
     return _render(

@@ -44,6 +44,8 @@ class RunnerEvent:
     ending: AgentAttemptEnding | None = None
     local_file: str = ""
     """The local file for whose lack the attempt has ended."""
+    machine_fault: str = ""
+    """Why a program did not start, if the attempt has ended for that. ``detail`` says it too."""
     detail: str = ""
     """A text for people, which may name folders of this machine."""
 

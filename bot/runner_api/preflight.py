@@ -225,6 +225,8 @@ class CommandResult:
     """The program that it has not found."""
     is_unproven: bool = False
     """Whether it is a proposal that had never worked before this run."""
+    hidden_cause: str = ""
+    """If bubblewrap hides its program: the message that says how to show it."""
 
     @property
     def fails_as_a_whole(self) -> bool:
@@ -261,10 +263,19 @@ class BaseTest:
     """The path in the checkout of a local file that cannot be supplied. ``detail`` then says why."""
     is_for_documents: bool = False
     """Whether the work that is to be approved changes only documents in the repository."""
+    unlisted_env_files: tuple[str, ...] = ()
+    """If commands fail: the files such as ``.env`` that the base ignores and has an example of, and no run gets."""
+    profiles_file: str = ""
+    """The file in which the user would list those."""
 
     def lacks_program_of(self, result: CommandResult) -> bool:
         """Return whether ``missing_programs`` has the cause for which ``result`` fails."""
         return result.missing_program in self.missing_programs
+
+    @property
+    def hidden_causes(self) -> list[str]:
+        """The message for each program that bubblewrap hides from a proposed command."""
+        return [*dict.fromkeys(row.hidden_cause for row in self.commands if row.hidden_cause)]
 
     @property
     def unchecked_commands(self) -> list[CommandResult]:

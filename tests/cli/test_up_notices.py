@@ -5,6 +5,8 @@ import pytest
 from bot.cli.up.needs import NeedsTracker
 from bot.features.pulls.merging.request.arguments import RequestMerge
 from bot.lab.sandbox import acts
+from bot.record.clients import AgentAttemptEnding
+from bot.runner_api.pins import FailedCommand
 from tests.features.agents.runs.run_harness import NUMBER, WAZAA, RunHarness
 from tests.features.oversight.awareness.needs_harness import view
 from tests.features.pulls.merging.desk import FIRST, MergeHarness
@@ -50,6 +52,20 @@ def test_repair_is_announced_only_once_no_runner_is_connected():
     (notice,) = read_notices(tracker, harness)
     assert "needs a repair" in notice
     assert read_notices(tracker, harness) == []
+
+
+@pytest.mark.parametrize(("programs", "count"), [(("uv", "uv"), 1), (("uv", "npm"), 2)])
+def test_repositories_that_wait_for_one_program_are_announced_once(programs, count):
+    harness, tracker = RunHarness(), NeedsTracker()
+    harness.part(repo="FLUENCE")
+    harness.settle()
+    lines = []
+    for program in programs:
+        failed = FailedCommand("bwrap", hidden_program=program)
+        harness.end(harness.job(), AgentAttemptEnding.NO_PROGRAM, failed_command=failed)
+        lines += tracker.describe_new_needs(view(harness), harness.collect_live_facts(), harness.state.repositories)
+
+    assert sum("hides the program" in line for line in lines) == count
 
 
 def test_merge_that_only_waits_is_not_announced():

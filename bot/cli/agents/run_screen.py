@@ -19,6 +19,7 @@ from bot.cli.output.formatting import collapse_whitespace, replace_hidden_charac
 from bot.cli.output.markdown import is_stdout_terminal
 from bot.cli.output.styled import build_cell, create_console
 from bot.cli.output.times import format_local_time, localize_times
+from bot.preflight.told_causes import ToldCauses
 from bot.record.clients import BASE_FAULTS, AgentAttemptEnding
 from bot.runner.agents.activity import list_trackers
 from bot.runner.attempt.executor import AttemptExecutor
@@ -45,12 +46,15 @@ _ENDINGS_WITH_LOG_HINT = (
 """The endings of an attempt whose line points the user to ``ecos run logs``."""
 
 
-def print_event(redact: Callable[[str], str], event: RunnerEvent) -> None:
+def print_event(redact: Callable[[str], str], told_causes: ToldCauses, event: RunnerEvent) -> None:
     """Print one event of the runner as text or JSON, with secrets redacted.
 
     It uses ``print``, since rich keeps those lines above the live table.
     """
-    event = replace(event, detail=redact(event.detail))
+    if event.machine_fault and not told_causes.record(event.machine_fault) and not wants_json():
+        logs = substitute_program_name(f"`ecos run logs '{event.item}'`")
+        event = replace(event, detail=f"it waits, for the cause above ({logs})")
+    event = replace(event, detail=redact(event.detail), machine_fault=redact(event.machine_fault))
     print(
         json.dumps(to_json_value(event)) if wants_json() else replace_hidden_characters(_format_event(event)),
         flush=True,
@@ -108,7 +112,7 @@ async def show_slot_table(runner: AgentRunner) -> AsyncIterator[None]:
 
 
 def _print_notice(sentence: str) -> None:
-    print_event(str, RunnerEvent(event="notice", detail=sentence))
+    print_event(str, ToldCauses(), RunnerEvent(event="notice", detail=sentence))
 
 
 def build_slot_table(runner: AgentRunner) -> Table:

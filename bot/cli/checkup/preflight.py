@@ -14,6 +14,7 @@ from bot.preflight.texts import (
     describe_other_clone,
     describe_settings,
 )
+from bot.preflight.told_causes import ToldCauses
 from bot.runner_api.preflight import BaseTest, CommandOutcome, PreflightObstacle, PreflightRequest, Problem
 
 _SCOPE_PROBLEMS = (Problem.NO_REPO_SCOPE, Problem.PUBLIC_SCOPE_ONLY, Problem.NO_WORKFLOW_SCOPE)
@@ -21,20 +22,23 @@ _PROBLEMS_OF_OTHER_CHECKS = (Problem.PAUSED, Problem.APP_PERMISSION, Problem.OTH
 """``check_pauses`` and ``check_server`` report these, also while no work awaits agents."""
 
 
-def check_agent_work(environment: Mapping[str, str], *, test_bases: bool) -> Iterator[Diagnosis]:
+def check_agent_work(
+    environment: Mapping[str, str], told_causes: ToldCauses, *, test_bases: bool
+) -> Iterator[Diagnosis]:
     """Yield what applies to the agents' work and what would stop it, and wait for the tests of the bases."""
     with closing(PreflightClient(environment)) as client:
         preflight = client.check_work(PreflightRequest(test_bases=test_bases))
         yield from (report_ok("agents", line) for text in describe_settings(preflight) for line in text.splitlines())
         reported = list_missing_agent_variables(environment)
         for obstacle in preflight.findings:
-            if obstacle.problem not in _PROBLEMS_OF_OTHER_CHECKS and obstacle not in reported:
+            is_told = obstacle in reported or told_causes.is_repeated_by(obstacle)
+            if obstacle.problem not in _PROBLEMS_OF_OTHER_CHECKS and not is_told:
                 yield report_preflight_obstacle(obstacle)
-        yield from _report_base_tests(test for test in preflight.base_tests if not test.is_running)
+        yield from _report_base_tests((test for test in preflight.base_tests if not test.is_running), told_causes)
         try:
             if any(test.is_running for test in preflight.base_tests):
                 print_safe_text("Testing the base branches. Ctrl-C skips that.", err=True)
-            yield from _report_base_tests(client.wait_for_base_tests(preflight))
+            yield from _report_base_tests(client.wait_for_base_tests(preflight), told_causes)
         except KeyboardInterrupt:
             yield report_skipped("base", "not all tests of the base branches have ended")
 
@@ -48,8 +52,11 @@ def report_preflight_obstacle(obstacle: PreflightObstacle) -> Diagnosis:
     return make_diagnosis(subject, describe_obstacle(obstacle))
 
 
-def _report_base_tests(tests: Iterable[BaseTest]) -> Iterator[Diagnosis]:
+def _report_base_tests(tests: Iterable[BaseTest], told_causes: ToldCauses) -> Iterator[Diagnosis]:
     for test in tests:
+        if sentence := told_causes.shorten(test):
+            yield report_skipped("base", sentence)
+            continue
         make_diagnosis = report_warning if test.has_problem else report_ok
         yield make_diagnosis("base", describe_base_test(test))
         if other_clone := describe_other_clone(test):

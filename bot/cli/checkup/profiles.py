@@ -12,6 +12,7 @@ from bot.config.variables import AGENT_VARIABLE
 from bot.features.agents.runs.limits import build_budget
 from bot.features.agents.runs.service.obstacle_texts import explain_pause
 from bot.preflight.texts import describe_obstacle
+from bot.preflight.told_causes import ToldCauses
 from bot.runner.agents.fence.bubblewrap import find_start_problem
 from bot.runner.agents.installed_programs import explain_hidden_programs
 from bot.runner.agents.launch import LaunchJob
@@ -37,7 +38,7 @@ def check_pauses(state: State, now: Instant) -> Iterator[Diagnosis]:
             yield report_warning("profiles", explain_pause(budget.pause, budget))
 
 
-def check_bubblewrap(environment: Mapping[str, str]) -> Iterator[Diagnosis]:
+def check_bubblewrap(environment: Mapping[str, str], told_causes: ToldCauses) -> Iterator[Diagnosis]:
     """Try whether bubblewrap starts, if a profile uses it, and warn of each program in a profile that it hides."""
     try:
         profiles = [profile for profile in load_profiles(None, environment).values() if profile.bubblewrap]
@@ -51,7 +52,8 @@ def check_bubblewrap(environment: Mapping[str, str]) -> Iterator[Diagnosis]:
     yield report_ok("bubblewrap", "it starts")
     for profile in profiles:
         if not profile.is_shipped or profile.name == environment.get(AGENT_VARIABLE):
-            yield from (report_warning("bubblewrap", text) for text in explain_hidden_programs(profile, environment))
+            causes = filter(told_causes.record, explain_hidden_programs(profile, environment))
+            yield from (report_warning("bubblewrap", cause) for cause in causes)
 
 
 def list_missing_agent_variables(environment: Mapping[str, str]) -> list[PreflightObstacle]:

@@ -5,7 +5,7 @@ GitHub cannot do this, since it notifies nobody of what was written in their own
 
 import asyncio
 import time
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 
 from bot.app.wiring import Bot
 from bot.basics.vocabulary import RepoId
@@ -18,7 +18,9 @@ from bot.cli.output.formatting import (
 )
 from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.oversight.awareness.needs import Entry, NeedKind, describe_entry, list_needs
+from bot.features.oversight.awareness.signal import AwarenessRuleId
 from bot.orchestrator.say.audience import Audience
+from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.merges import is_awaiting_merge
 from bot.system.terminal import substitute_program_name
 
@@ -59,7 +61,7 @@ class NeedsTracker:
             if not entry.item or entry.item.repo in synced_repos
             if entry.key in self._known_keys or self._is_news(entry, audience)
         ]
-        new_entries = [entry for entry in entries if entry.key not in self._known_keys]
+        new_entries = self._select_new_entries(entries, audience)
         self._known_keys = {entry.key for entry in entries}
         for entry in entries:
             if entry.rule is NeedKind.REVIEW and entry.item:
@@ -72,6 +74,17 @@ class NeedsTracker:
             lines.append(f"{len(new_entries[MAX_LINES_AT_ONCE:])} more, which `ecos brief --all` lists.")
         return lines
 
+    def _select_new_entries(self, entries: Sequence[Entry], audience: Audience) -> list[Entry]:
+        """Select the unannounced ``entries``. Of the repositories that wait for one program, only the first counts."""
+        told_programs = {_find_awaited_program(entry, audience) for entry in entries if entry.key in self._known_keys}
+        new_entries = []
+        for entry in entries:
+            program = _find_awaited_program(entry, audience)
+            if entry.key not in self._known_keys and (program is None or program not in told_programs):
+                new_entries.append(entry)
+                told_programs.add(program)
+        return new_entries
+
     def _is_news(self, entry: Entry, audience: Audience) -> bool:
         """Return whether ``entry``, which the last check did not have, is worth a line now.
 
@@ -82,6 +95,19 @@ class NeedsTracker:
         if entry.item and entry.key in self._announced_heads:
             return _list_heads(entry, audience) != self._announced_heads[entry.key]
         return True
+
+
+def _find_awaited_program(entry: Entry, audience: Audience) -> tuple[str, str] | None:
+    """Return the profile and the hidden or missing program for which the repository of ``entry`` waits, if it does."""
+    if entry.rule is not AwarenessRuleId.RUNNER or entry.item is None:
+        return None
+    run = AGENT_RUNS.of(audience.state).get(entry.item)
+    attempt = next((past for past in reversed(run.attempts) if past.ending), None) if run else None
+    if attempt is None or attempt.set_up_fault is None:
+        return None
+    text = attempt.set_up_fault.hidden_program or attempt.set_up_fault.missing_program
+    program = audience.words(text) if text else None
+    return (attempt.profile, program) if program else None
 
 
 def _list_heads(review: Entry, audience: Audience) -> list[str | None]:

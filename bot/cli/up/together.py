@@ -79,7 +79,7 @@ async def _run_until_stopped(
         def tell(line: str) -> None:
             print_with_time(terminal.redaction(line))
 
-        replica.bot.preflight.attach_machine(LocalCommandEditor(terminal), jobs.wake, tell)
+        replica.bot.preflight.attach_machine(LocalCommandEditor(terminal), jobs.wake, tell, terminal.told_causes)
         scripts = ScriptRunners(terminal.load_settings(), lambda: replica.bot.calls.replica.state, tell)
         address = replica.bot.dashboard_sign_in_url
         write_private_file(address_file, f"{address}\n")
@@ -120,12 +120,8 @@ async def _try_new_commands(terminal: Terminal, choices: StartChoices, tell: Cal
     """Try the commands that were accepted before the bot ran, beside all other work."""
     if choices.agent and choices.untried_repositories:
         await preload_github_client()
-
-        def show(text: str) -> None:
-            for line in text.splitlines():
-                tell(line)
-
-        await run_on_base_branches(terminal.load_settings(), choices.agent, choices.untried_repositories, show=show)
+        # Only the first line of a result gets the time, so that lines for a profile can be pasted.
+        await run_on_base_branches(terminal.load_settings(), choices.agent, choices.untried_repositories, show=tell)
 
 
 async def _run_agent(terminal: Terminal, agent: str | None, stop: asyncio.Event) -> None:

@@ -213,10 +213,15 @@ class AttemptClaim:
             await asyncio.sleep(GIVE_BACK_INTERVAL_SECONDS)
 
     def _report_end(self, result: AttemptResult, detail: str) -> None:
+        machine_fault = self._secrets.mask(detail) if result.ending is AgentAttemptEnding.NO_PROGRAM else ""
         if self.unpublished_work_path and result.pull_request is None and self.unpublished_work_path not in detail:
             detail += ". " + describe_kept_work("The work", self.unpublished_work_path, self._parts.environment)
         local_file = result.failed_command.local_file if result.failed_command else ""
-        self.report_event(RunnerEvent(event="ended", ending=result.ending, local_file=local_file, detail=detail))
+        self.report_event(
+            RunnerEvent(
+                event="ended", ending=result.ending, local_file=local_file, machine_fault=machine_fault, detail=detail
+            )
+        )
 
     def report_event(self, event: RunnerEvent) -> None:
         """Report ``event`` to the user, with this attempt's slot, item and number, and with secrets masked."""

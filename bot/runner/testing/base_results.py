@@ -2,6 +2,7 @@
 
 import asyncio
 import time
+from collections.abc import Sequence
 from dataclasses import replace
 from hashlib import sha256
 from typing import Literal
@@ -9,11 +10,11 @@ from typing import Literal
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import RepoName
 from bot.runner.agents.command_lines import format_whole_command
-from bot.runner.agents.installed_programs import digest_installed_programs
+from bot.runner.agents.installed_programs import digest_installed_programs, explain_hidden_programs
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.local_sources import read_local_files
 from bot.runner.agents.log import TAIL_CHARACTERS, strip_control_characters
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profiles import AgentLaunchProfile, locate_user_profiles
 from bot.runner.agents.variables.gathering import list_command_conditions
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.tree_entries import inspect_files
@@ -21,6 +22,7 @@ from bot.runner.local_files.supply import supply_local_files
 from bot.runner.parts import RunnerParts
 from bot.runner.testing.baselines import prepare_base
 from bot.runner.testing.comparison import makes_work_wait
+from bot.runner.testing.env_examples import list_ignored_env_files
 from bot.runner.testing.memory import RESULT_LIFETIME_SECONDS
 from bot.runner.testing.other_clones import list_tests_of_other_clone
 from bot.runner.testing.results import CommandRun, SuiteRun
@@ -30,7 +32,9 @@ from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.uncovered_projects import list_uncovered_folders
 
 SHOWN_FAILURES = 3
+SHOWN_ENV_FILES = 3
 MAX_NAME_CHARACTERS = 200
+_FAILING_OUTCOMES = (CommandOutcome.OLD_FAILURES, CommandOutcome.CHECKS_NOTHING, CommandOutcome.SET_UP_FAILS)
 
 
 async def fetch_base_tip(parts: RunnerParts, repository: str) -> BaseCommit:
@@ -92,7 +96,33 @@ async def run_base_test(
         uncovered_folders=await _read_uncovered_folders(parts, base),
         tests_of_other_clone=tuple(secrets.mask(strip_control_characters(path)) for path in tests_of_other_clone),
     )
-    return describe_suite_run(test, run, profile, secrets)
+    test = describe_suite_run(test, run, profile, secrets)
+    if test.outcome != "failed" or test.local_file:
+        return test
+    causes = [secrets.mask(cause) for cause in explain_hidden_programs(profile, parts.environment, [base.repository])]
+    test = replace(test, commands=tuple(_add_hidden_cause(result, causes) for result in test.commands))
+    return await _add_unlisted_env_files(test, parts, base)
+
+
+def _add_hidden_cause(result: CommandResult, causes: Sequence[str]) -> CommandResult:
+    """Move the cause out of the output of a command that has not started, so that views can say it once for all."""
+    cause = next((cause for cause in causes if result.output.startswith(cause)), None)
+    return replace(result, hidden_cause=cause, output="") if cause else result
+
+
+async def _add_unlisted_env_files(test: BaseTest, parts: RunnerParts, base: BaseCommit) -> BaseTest:
+    """Return ``test`` with the files for whose lack it may have failed, unless its failures have a known cause."""
+    failures = (row for row in test.commands if row.outcome in _FAILING_OUTCOMES and not row.is_idle)
+    if all(row.missing_program or row.hidden_cause for row in failures):
+        return test
+    profile = parts.profile
+    ignored = await list_ignored_env_files(parts.workspaces.get_clone(base.remote).git, base.commit)
+    listed = profile.local_files_for(base.repository)
+    unlisted = [path for path in ignored if path not in listed and path.isprintable()]
+    file = locate_user_profiles(parts.environment) if profile.is_shipped else profile.file
+    return replace(
+        test, unlisted_env_files=tuple(unlisted[:SHOWN_ENV_FILES]), profiles_file=str(file or "profiles.yml")
+    )
 
 
 async def _read_uncovered_folders(parts: RunnerParts, base: BaseCommit) -> tuple[str, ...]:

@@ -11,6 +11,7 @@ from bot.cli.init.files import save_settings
 from bot.features.oversight.preflight.operations import CHECK_SERVER
 from bot.features.oversight.preflight.server_report import RunnerSetup, ServerReport
 from bot.messaging.jsonrpc import Nothing
+from bot.preflight.told_causes import ToldCauses
 from bot.runner_api.operations import NEXT
 from bot.runner_api.runs import Next
 from bot.state.feature_tables.job_waits import JobObstacle
@@ -62,7 +63,7 @@ async def test_server_and_runner_machine_report_the_route_the_planner_and_the_ri
         async with run_bot_in_sandbox(life) as replica:
             await wait_until_bot_idle(life, replica)
             unrouted = await asyncio.to_thread(
-                list, check_server(server | {"ECOS_URL": life.box.url}, test_bases=False)
+                list, check_server(server | {"ECOS_URL": life.box.url}, ToldCauses(), test_bases=False)
             )
             machines = {}
             for name in ("builder", "other"):
@@ -74,7 +75,7 @@ async def test_server_and_runner_machine_report_the_route_the_planner_and_the_ri
                     "ECOS_GITHUB_API_URL": life.box.api_url,
                     "GH_TOKEN": "invented",
                 }
-            alone = await asyncio.to_thread(list, check_server(server, test_bases=True))
+            alone = await asyncio.to_thread(list, check_server(server, ToldCauses(), test_bases=True))
             await asyncio.to_thread(
                 call_operation, machines["builder"], NEXT, Next(profile="kilo", runner="desk", works_for=EVERYBODY)
             )

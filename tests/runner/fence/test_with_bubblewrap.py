@@ -7,17 +7,21 @@ from dataclasses import replace
 
 import pytest
 
+from bot.cli.agents.repository_commands.printing import format_base_test
 from bot.cli.checkup.profiles import check_bubblewrap
 from bot.cli.up.bubblewrap import offer_bubblewrap
+from bot.preflight.told_causes import ToldCauses
 from bot.runner.agents.launch import ProgramHidden
-from bot.runner.agents.profile_keys import SharedPaths
+from bot.runner.agents.profile_keys import RepositorySteps, SharedPaths
 from bot.runner.agents.profiles import load_profile
 from bot.runner.agents.progress import ProgramProgress
 from bot.runner.agents.supervise import run_agent, run_commands
+from bot.runner.agents.unproven_commands import UnprovenCommands
 from bot.runner.jobs.kinds.preflight import check_machine
 from bot.runner.profiles.check import check_agent
 from bot.runner.profiles.isolation import find_profile_obstacle
 from bot.runner.slots import AgentRunner
+from bot.runner.testing.base_results import fetch_base_tip, run_base_test
 from bot.runner.testing.command_runs import run_command
 from bot.runner_api import runs
 from bot.runner_api.preflight import Problem
@@ -193,6 +197,22 @@ async def test_unproven_command_with_a_hidden_program_stops_no_work_and_asks_for
     assert "bubblewrap hides the program `lint`" in run.detail
 
 
+async def test_base_result_tells_once_how_to_show_the_program_of_several_proposed_commands(machine, tmp_path):
+    environment = {"HOME": str(tmp_path / "ada"), "PATH": hide_tool(tmp_path / "ada")}
+    machine.parts = replace(machine.parts, environment=environment)
+    setup, *tests = (ProjectCommand(("lint", word)) for word in ("install", "code", "docs"))
+    unproven = UnprovenCommands(tmp_path / "unproven")
+    unproven.add("shop/api", (setup, *tests))
+    accepted = {"shop/api": RepositorySteps((setup,), tuple(tests))}
+    machine.configure(bubblewrap=SharedPaths(), test=(), accepted=accepted, unproven=unproven)
+
+    lines = format_base_test(await run_base_test(machine.parts, await fetch_base_tip(machine.parts, "shop/api")))
+
+    assert "".join(lines).count("hides the program") == 1
+    assert "`bubblewrap: {read: [~/shop/.venv/bin/lint]}`" in lines[-1]
+    assert "--ask-agent" not in lines[-1]
+
+
 @pytest.mark.parametrize("test", ["lint", pytest.param(("lint",), marks=pytest.mark.long)])
 async def test_every_message_names_a_hidden_program_and_the_advice_helps(machine, tmp_path, test):
     environment = {"HOME": str(tmp_path / "ada"), "PATH": hide_tool(tmp_path / "ada")}
@@ -204,6 +224,7 @@ async def test_every_message_names_a_hidden_program_and_the_advice_helps(machine
     assert "`bubblewrap: {read: [~/shop/.venv/bin/lint]}`" in machine.parts.folder.get_issue_files(ITEM).log.read_text(
         "utf-8"
     )
+    assert "hides the program lint" in machine.events[-2].machine_fault + machine.events[-1].machine_fault
     brief, why, status = await read_views(machine)
     for output in (brief, why, "".join(machine.lab.comments(ITEM))):
         assert re.search("bubblewrap hides the program `?lint", output)
@@ -226,7 +247,7 @@ async def test_profile_waits_and_nothing_runs_when_bubblewrap_stops_working(mach
     assert not (tmp_path / "ran").exists()
     for output in await read_views(machine):
         assert re.search("bubblewrap .*(did|does) not start", output)
-    (diagnosis,) = check_bubblewrap(environment | {"ECOS_BUBBLEWRAP": "yes"})
+    (diagnosis,) = check_bubblewrap(environment | {"ECOS_BUBBLEWRAP": "yes"}, ToldCauses())
     assert REFUSAL in str(diagnosis)
 
 
@@ -235,7 +256,7 @@ def test_doctor_names_the_accepted_test_program_that_is_hidden(tmp_path):
     write_files(tmp_path / ".config/ecos", settings)
     search_path = hide_tool(tmp_path)
 
-    starts, hidden = map(str, check_bubblewrap({"HOME": str(tmp_path), "PATH": search_path}))
+    starts, hidden = map(str, check_bubblewrap({"HOME": str(tmp_path), "PATH": search_path}, ToldCauses()))
 
     assert "it starts" in starts
     assert "hides the program lint" in hidden

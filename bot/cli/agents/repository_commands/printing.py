@@ -2,7 +2,12 @@
 
 import re
 
-from bot.preflight.texts import describe_base_test, describe_command_result, describe_other_clone
+from bot.preflight.texts import (
+    describe_base_outcome,
+    describe_command_result,
+    describe_other_clone,
+    format_local_files_advice,
+)
 from bot.runner_api.preflight import BaseTest, CommandOutcome
 from bot.system.terminal import substitute_program_name
 
@@ -26,4 +31,4 @@ def format_base_test(test: BaseTest) -> list[str]:
     if other_clone := describe_other_clone(test):
         lines.append(f"Warning: {other_clone}")
     prefix = "Warning: " if test.has_problem else ""
-    return [*lines, prefix + substitute_program_name(describe_base_test(test))]
+    return [*lines, prefix + substitute_program_name(describe_base_outcome(test)), *format_local_files_advice(test)]

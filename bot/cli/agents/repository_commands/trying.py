@@ -4,12 +4,15 @@ import asyncio
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 
+import click
+
 from bot.basics.errors import EcosError
 from bot.cli.agents.repository_commands.naming import follow_renames_of_ledger
 from bot.cli.agents.repository_commands.printing import format_base_test
 from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.cli.agents.runner_parts import open_runner_parts
 from bot.cli.output.formatting import print_safe_text
+from bot.preflight.told_causes import ToldCauses
 from bot.runner.parts import RunnerParts
 from bot.runner.profiles.isolation import isolate_if_possible
 from bot.runner.profiles.recorded import load_local_profile
@@ -60,8 +63,9 @@ async def run_on_base_branches(
             show_obstacle(f"The commands of {repository}", error)
         else:
             tests.append(test)
-            show("\n".join(format_base_test(test)))
+            show(told_causes.shorten(test) or "\n".join(format_base_test(test)))
 
+    told_causes: ToldCauses = click.get_current_context().obj.told_causes
     tests: list[BaseTest] = []
     try:
         folder = locate_runner_folder(environment, None).create()

@@ -41,6 +41,7 @@ def render_preflight(preflight: Preflight, language: Language, *, is_practice: b
                 has_uncovered=bool(test.uncovered_folders and test.can_be_compared),
                 programs=test.missing_programs,
                 local_file=test.local_file,
+                may_lack_env=bool(test.unlisted_env_files),
             )
             (warnings if test.has_problem else results).append(sentence)
             if test.tests_of_other_clone:

@@ -14,6 +14,7 @@ from bot.features.oversight.preflight.reported import limit_size
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView
 from bot.preflight.texts import summarize_base_test
+from bot.preflight.told_causes import ToldCauses
 from bot.runner_api.preflight import BaseTest
 from bot.runner_api.preflight_jobs import BASE_TEST_KIND, BaseState, BaseTestResult
 from bot.state.feature_tables.standing_back import is_standing_back
@@ -42,6 +43,7 @@ class BaseTestJobs(JobKind[BaseTestResult]):
     def __init__(self, calls: Calls, runner_calls: RunnerCalls) -> None:
         super().__init__(calls, runner_calls)
         self.tell: Callable[[str], None] = lambda _: None
+        self.told_causes = ToldCauses()
         """Gets a sentence for each result that is news."""
         self._board = calls.ports.job_board
         self._bases: dict[str, _KnownBase] = {}
@@ -119,7 +121,7 @@ class BaseTestJobs(JobKind[BaseTestResult]):
         base.state = replace(reported, test=test)
         base.changed_at = caller.ports.now()
         if not test.is_running and (test.outcome, test.has_problem) != (earlier.outcome, earlier.has_problem):
-            self.tell(summarize_base_test(test))
+            self.tell(self.told_causes.shorten(test) or summarize_base_test(test))
         return True
 
     def is_wanted(self, caller: Caller, lease: Lease) -> bool:

@@ -34,6 +34,7 @@ from bot.messaging.jsonrpc import Nothing
 from bot.orchestrator.inputs.adoption import is_adopted
 from bot.preflight.rights import check_app_permissions, check_token_scopes
 from bot.preflight.time_limit import compute_check_seconds, run_quick_check
+from bot.preflight.told_causes import ToldCauses
 from bot.runner_api import runs
 from bot.runner_api.preflight import (
     BaseTest,
@@ -95,12 +96,17 @@ class PreflightService:
         )
 
     def attach_machine(
-        self, editor: CommandEditor, wake_runner: Callable[[], None], tell: Callable[[str], None]
+        self,
+        editor: CommandEditor,
+        wake_runner: Callable[[], None],
+        tell: Callable[[str], None],
+        told_causes: ToldCauses,
     ) -> None:
         """Say that this process also does jobs, as ``ecos up`` does. ``tell`` prints the results that come later."""
         self.editor = editor
         self._board.wake_runner = wake_runner
         self.base_tests.tell = self._searches.tell = tell
+        self.base_tests.told_causes = told_causes
 
     async def check_work(self, caller: Caller, params: PreflightRequest, *, leaves_job: bool = True) -> Preflight:
         """Make the quick checks, and start the slow ones.
