@@ -22,7 +22,12 @@ from bot.features.pulls.checks.rendering import (
 from bot.features.pulls.checks.rendering import TEXTS as CHECK_TEXTS
 from bot.features.pulls.merging.commands import is_new_comment_by_person, make_shared_reads, make_thread_audience
 from bot.features.pulls.merging.findings.in_thread import render_warnings
-from bot.features.pulls.merging.findings.listing import drop_repeated_omissions, foresee_scope, list_warnings
+from bot.features.pulls.merging.findings.listing import (
+    drop_repeated_omissions,
+    foresee_scope,
+    list_warnings,
+)
+from bot.features.pulls.merging.findings.repeated_failures import drop_names_from_stop, drop_repeated_failures
 from bot.features.pulls.merging.pins.rehearsal_texts import list_pin_repos
 from bot.features.pulls.merging.predicting.listing import may_merge
 from bot.features.pulls.merging.predicting.prediction import fetch_thorough_prediction, predict_from_state
@@ -187,6 +192,11 @@ def _render_plan(message: PlanShown, audience: Audience) -> str:
 def _render_merge_sequence(message: PlanShown, audience: Audience) -> str:
     say = TEXTS[audience.language]
     prediction = message.prediction or predict_from_state(message.item, audience)
+    if audience.where is None and any(stop.note and stop.note.failures for stop in prediction.halted):
+        # The terminal prints the findings below the order.
+        findings = list_warnings(foresee_scope(message.item, prediction, audience), audience)
+        halted = tuple(drop_names_from_stop(stop, findings, audience) for stop in prediction.halted)
+        prediction = replace(prediction, halted=halted)
     explained = explain_sequence(message.item, prediction, audience, audience.language)
     sequence = explained.sequence
     name = audience.render_item_link(message.item)
@@ -235,7 +245,8 @@ def _list_warnings(item: IssueId, prediction: MergePrediction, audience: Audienc
     """List the warnings of a merge of ``item``, with the unanswered comments that the plan's comment shows."""
     outlook = find_shown_outlook(item, audience)
     scope = foresee_scope(item, prediction, audience, outlook.comment_findings if outlook else ())
-    return drop_repeated_omissions(list_warnings(scope, audience), prediction.left_out, audience)
+    warnings = drop_repeated_omissions(list_warnings(scope, audience), prediction.left_out, audience)
+    return drop_repeated_failures(warnings, prediction.halted, audience)
 
 
 def _list_pin_rows(listed: Sequence[IssueId], audience: Audience) -> list[str]:

@@ -8,7 +8,12 @@ from bot.basics.frozen import replace
 from bot.basics.registry import Registry
 from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.findings.in_thread import render_warnings
-from bot.features.pulls.merging.findings.listing import MergeScope, drop_repeated_omissions, list_warnings
+from bot.features.pulls.merging.findings.listing import (
+    MergeScope,
+    drop_repeated_omissions,
+    list_warnings,
+)
+from bot.features.pulls.merging.findings.repeated_failures import drop_repeated_failures
 from bot.features.pulls.merging.findings.shown import (
     list_named_check_keys,
     list_stop_warning_keys,
@@ -246,6 +251,7 @@ def render_merge_list(
     stops = ((pinned.pull, _render_foreseen_stop(pinned, audience)) for pinned in visible if pinned.has_stopped)
     warnings = list_warnings(MergeScope(visible, merge.caveats), audience)
     shown_warnings = drop_repeated_omissions(warnings, merge.left_out, audience)
+    shown_warnings = drop_repeated_failures(shown_warnings, [row for row in visible if row.has_stopped], audience)
     in_full = review_of is not None
     names_checks = any(pinned.unawaited for pinned in taken)
     blocks = (

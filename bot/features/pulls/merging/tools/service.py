@@ -20,6 +20,7 @@ from bot.features.pulls.merging.findings.listing import (
     find_rerun_by_hand,
     list_warnings,
 )
+from bot.features.pulls.merging.findings.repeated_failures import drop_repeated_failures
 from bot.features.pulls.merging.findings.warnings import WordedWarning, word_warnings
 from bot.features.pulls.merging.guards.check_summary import fetch_check_summary
 from bot.features.pulls.merging.guards.outages import read_without_failing_repos
@@ -229,6 +230,7 @@ def describe_merge(
         waive_checks(pulls, listing.pulls if despite_checks else waived), listing.observed, listing.comments
     )
     findings = drop_repeated_omissions(list_warnings(scope, audience), listing.left_out, audience)
+    findings = drop_repeated_failures(findings, prediction.halted if prediction else (), audience)
     warnings = word_warnings(findings, audience, language, readable)
     to_merge = [
         replace(
