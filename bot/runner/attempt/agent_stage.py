@@ -17,12 +17,11 @@ from bot.runner.attempt.intent import apply_lone_title, record_summary, record_t
 from bot.runner.attempt.judge import WorkJudge
 from bot.runner.attempt.question import find_question, post_question
 from bot.runner.attempt.refusals import Refusals
-from bot.runner.attempt.work_tests import WorkTester
+from bot.runner.attempt.work_tests import WorkspaceSetUp, WorkTester
 from bot.runner.blame.agent_errors import has_ended_well, may_be_outage, reads_like_outage
 from bot.runner.blame.failure_judge import FailureJudge
 from bot.runner.gateway.resuming import run_agent_through_outages
 from bot.runner.git.workspace import Workspace
-from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
 from bot.runner.prompts.task import QUESTION_PREFIX, KeptWork
 from bot.runner.publishing.delivery import sanitize_text
@@ -69,7 +68,7 @@ class AgentStage:
         """The local files and secret variables that the agent does without, as people see them."""
 
     async def run(
-        self, workspace: Workspace, surroundings: Surroundings, context: ContextReport, conflicts: Sequence[str]
+        self, workspace: Workspace, set_up: WorkspaceSetUp, context: ContextReport, conflicts: Sequence[str]
     ) -> AttemptResult:
         """Run the agent, then check, test and push its changes."""
         # This heartbeat gives the bot the fingerprints of the secrets before the agent's first call.
@@ -77,7 +76,7 @@ class AgentStage:
         commit_before = workspace.commit
         earlier_refusals = self._refusals.calls
         try:
-            agent_exit = await self._run_agent(workspace, surroundings, context, conflicts)
+            agent_exit = await self._run_agent(workspace, set_up, context, conflicts)
             self._refusals.record(workspace, agent_exit.refused_calls)
         finally:
             if self._claim.was_given_back:  # The agent has told a person itself what holds it up.
@@ -277,26 +276,26 @@ class AgentStage:
         return result
 
     async def _run_agent(
-        self, workspace: Workspace, surroundings: Surroundings, context: ContextReport, conflicts: Sequence[str]
+        self, workspace: Workspace, set_up: WorkspaceSetUp, context: ContextReport, conflicts: Sequence[str]
     ) -> supervise.ProgramEnding:
         """Run the agent, and return how it ended. Until it has finished, the saved state says that it was
         interrupted.
         """
         self._summary.begin_turn(self._job.turn, continues_work=workspace.has_unpublished_commit)
         await record_task(self._job, workspace, context)
-        new_failures = await self._tester.describe_persons_faults(workspace, surroundings)
+        new_failures = await self._tester.describe_persons_faults(workspace, set_up.surroundings)
         kept_paths = await workspace.list_kept_paths()
         prompt = self._parts.build_prompt(
             self._job,
             context,
             workspace.base,
             conflicts,
-            surroundings.describe_for_agent(),
+            set_up.surroundings.describe_for_agent(),
             unpublished=await workspace.list_unpublished(get_earlier_unpublished(self._job)),
             kept_work=KeptWork(workspace.start_commit, kept_paths) if kept_paths else None,
             old_failures=await self._tester.describe_old_failures(workspace),
             new_failures=new_failures,
-            set_up_failure=self._tester.set_up_failure,
+            set_up_failure=set_up.failure,
         )
         self._files.update_attempt(
             before=workspace.commit,
@@ -309,7 +308,7 @@ class AgentStage:
         )
         self._claim.unpublished_work_path = str(workspace.path)
         self._claim.begin_stage("agent", "working")
-        job = self._tester.build_launch_job(workspace, surroundings)
+        job = set_up.job
         withheld_variables = (f"${name}" for name in job.grant_variables(agent=True).withheld)
         self._withheld_names = ", ".join((*job.withheld_files, *withheld_variables))
         if self._withheld_names:

@@ -108,7 +108,7 @@ class AttemptExecutor:
         self._branch_lock = PlanBranchLock(self.claim)
         self._judge = WorkJudge(parts, self.claim, self._tester, self._branch_lock)
         self._agent = AgentStage(parts, self.claim, self._blame, self._tester, self._judge)
-        self._script = ScriptStage(parts, self.claim, self._tester, self._judge) if parts.profile.script else None
+        self._script = ScriptStage(parts, self.claim, self._judge) if parts.profile.script else None
 
     async def run(self) -> AttemptResult:
         """Run the attempt while renewing its claim, and return its result once no process is left.
@@ -291,13 +291,15 @@ class AttemptExecutor:
         if not conflicts:
             await self._branch_lock.release()
         surroundings = await self._tester.place_surroundings(workspace)
-        starts_program = not self._parts.profile.is_built_in  # The tests have a set-up of their own.
-        failure = await self._tester.set_up_workspace(workspace, surroundings) if starts_program else None
-        if failure and failure.ending in NOT_STARTED_ENDINGS:  # Any other is the work's, which the agent can mend.
-            return failure
+        if self._script and self._parts.profile.is_built_in:  # It starts no program. The tests have their own set-up.
+            return await self._script.run(workspace, None, await context)
+        set_up = await self._tester.set_up_workspace(workspace, surroundings)
+        # Any other failure is the work's, which the agent can mend.
+        if set_up.result and set_up.result.ending in NOT_STARTED_ENDINGS:
+            return set_up.result
         if self._script:
-            return await self._script.run(workspace, surroundings, await context)
-        return await self._agent.run(workspace, surroundings, await context, conflicts)
+            return await self._script.run(workspace, set_up, await context)
+        return await self._agent.run(workspace, set_up, await context, conflicts)
 
     def _note_hand_over(self, profile: str, ending: str) -> None:
         """Let the agent know how the attempt of another profile has ended, and give it two chances of its own."""

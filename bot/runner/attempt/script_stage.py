@@ -10,7 +10,6 @@ from bot.basics.errors import Outage
 from bot.basics.vocabulary import IssueRef, Language
 from bot.github.own.agent_mark import render_agent_mark
 from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
-from bot.record.reverts import REVERT_PROFILE
 from bot.runner.agents import supervise
 from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.attempt.copying import make_copy
@@ -18,13 +17,12 @@ from bot.runner.attempt.intent import record_summary, record_task
 from bot.runner.attempt.judge import WorkJudge
 from bot.runner.attempt.question import post_question
 from bot.runner.attempt.reverting import make_revert
-from bot.runner.attempt.work_tests import WorkTester
+from bot.runner.attempt.work_tests import WorkspaceSetUp
 from bot.runner.git.foreign_commits import has_foreign_commit
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.record import WorkspaceRecord
 from bot.runner.git.workspace import Workspace
 from bot.runner.github.comments import post_comment_once
-from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
 from bot.runner.result import AttemptResult
 from bot.runner_api.agent_tools import ContextReport
@@ -38,10 +36,9 @@ _FAILED_CHECK_REASONS = frozenset({"checks-failed", "base-fixed"})
 class ScriptStage:
     """Takes the place of ``AgentStage`` for a profile with ``script: true``."""
 
-    def __init__(self, parts: RunnerParts, claim: AttemptClaim, tester: WorkTester, judge: WorkJudge) -> None:
+    def __init__(self, parts: RunnerParts, claim: AttemptClaim, judge: WorkJudge) -> None:
         self._parts = parts
         self._claim = claim
-        self._tester = tester
         self._judge = judge
         self._job = claim.job
         self._files = parts.folder.get_issue_files(claim.job.item)
@@ -79,7 +76,7 @@ class ScriptStage:
             self._parts.workspaces, base, workspace.head_commit, own_commits, job.replaceable_heads
         )
 
-    async def run(self, workspace: Workspace, surroundings: Surroundings, context: ContextReport) -> AttemptResult:
+    async def run(self, workspace: Workspace, set_up: WorkspaceSetUp | None, context: ContextReport) -> AttemptResult:
         """Run the script, then check, test and push its changes. What a failing script has changed is never pushed."""
         job = self._job
         summary = self._parts.get_agent_summary(job)
@@ -89,7 +86,7 @@ class ScriptStage:
         await record_task(job, workspace, context)
         self._files.update_attempt(is_announced=False, text_digest=job.text_digest, misses_edit=False)
         self._claim.begin_stage("agent", "working")
-        ending = await self._make_change(workspace, surroundings, context)
+        ending = await self._make_change(workspace, set_up, context)
         if self._claim.stopped.done():
             return self._claim.stopped.result()
         if isinstance(ending, AttemptResult):
@@ -108,15 +105,17 @@ class ScriptStage:
         return await self._judge_result(workspace, context)
 
     async def _make_change(
-        self, workspace: Workspace, surroundings: Surroundings, context: ContextReport
+        self, workspace: Workspace, set_up: WorkspaceSetUp | None, context: ContextReport
     ) -> supervise.ProgramEnding | AttemptResult:
-        """Run the profile's command in the workspace, and return how it ended. A built-in one may end the attempt."""
+        """Run the profile's command in the workspace, and return how it ended.
+
+        A built-in script has no ``set_up``, and may end the attempt.
+        """
+        if set_up:
+            return await supervise.run_agent(set_up.job, "", self._claim.progress)
         if self._parts.profile.makes_copies:
             return await make_copy(self._parts, self._claim, workspace, context) or supervise.ProgramEnding("exited")
-        if self._parts.profile.name == REVERT_PROFILE:
-            return await make_revert(self._claim, workspace) or supervise.ProgramEnding("exited")
-        launch_job = self._tester.build_launch_job(workspace, surroundings)
-        return await supervise.run_agent(launch_job, "", self._claim.progress)
+        return await make_revert(self._claim, workspace) or supervise.ProgramEnding("exited")
 
     async def _judge_result(self, workspace: Workspace, context: ContextReport) -> AttemptResult:
         """Publish what the script has left, unless that is nothing, or what the branch has already."""

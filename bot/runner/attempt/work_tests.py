@@ -13,7 +13,6 @@ from bot.record.proof import CommitProof, EarlierTestsCheck, FileCheck
 from bot.runner.agents.call_secrets import build_secret_variables
 from bot.runner.agents.installed_programs import is_installed_in
 from bot.runner.agents.launch import LaunchJob
-from bot.runner.agents.local_sources import describe_unplaced_file
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.attempt.claim import AttemptClaim
@@ -23,6 +22,7 @@ from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.git.work_folder import name_test_checkout
 from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.builds import BuildFailed, SiblingBuilder
+from bot.runner.libraries.checkout import prepare_checkout
 from bot.runner.libraries.siblings import SiblingFetcher
 from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
 from bot.runner.parts import RunnerParts
@@ -40,7 +40,7 @@ from bot.runner.testing.earlier_tests.runs import ExtraRuns
 from bot.runner.testing.earlier_tests.work_check import WorkChecker
 from bot.runner.testing.judging import CommitJudge, Judgement
 from bot.runner.testing.results import SuiteRun
-from bot.runner.testing.set_up import run_set_up
+from bot.runner.testing.set_up import SetUpRun, run_set_up
 from bot.runner.testing.uncovered_folders import read_uncovered_folders
 from bot.runner.testing.wording import describe_known_failures, describe_new_failures, join_outputs
 from bot.toolchains.suites.conventions import RunReport
@@ -57,6 +57,18 @@ class PassedWork:
     """What the tests have shown. It lacks the earlier tests if a repair has no commit to publish."""
 
 
+@dataclass(frozen=True, slots=True)
+class WorkspaceSetUp:
+    """A workspace after its set-up, with the ``job`` that starts its agent, script or commands."""
+
+    job: LaunchJob
+    surroundings: Surroundings
+    failure: SetUpFailure | None = None
+    """What has ended the set-up early, so that packages and links may be missing."""
+    result: AttemptResult | None = None
+    """Whose failure that is. That of a proposal which has never worked is nobody's."""
+
+
 class WorkTester:
     """Runs the set-up and the tests of one attempt."""
 
@@ -70,8 +82,6 @@ class WorkTester:
         is_retest = "dependency-changed" in claim.job.needs_repair
         self._siblings = SiblingFetcher(parts, claim.job.repository, merges_bases=is_retest)
         self._persons_failures: dict[str, AttemptResult | None] = {}
-        self.set_up_failure: SetUpFailure | None = None
-        """What has ended the workspace's last set-up early, so that packages and links may be missing."""
 
     async def place_surroundings(self, workspace: Workspace) -> Surroundings:
         """Fetch what the workspace's files need of other repositories, and put the siblings beside it."""
@@ -83,52 +93,24 @@ class WorkTester:
         await self._blame.choose_local_files(workspace, siblings)
         return surroundings
 
-    def build_launch_job(self, workspace: Workspace, surroundings: Surroundings) -> LaunchJob:
-        job = surroundings.add_to_job(self._parts.build_launch_job(self._job, workspace))
-        files = self._blame.get_base(workspace).local_files
-        return replace(
-            job,
-            withheld_files=files.withheld,
-            withheld_variables=files.withheld_variables,
-            variables={**job.variables, **build_secret_variables(job, files)},
-        )
-
-    async def set_up_workspace(self, workspace: Workspace, surroundings: Surroundings) -> AttemptResult | None:
-        """Place the local files, and run the set-up and the links if that is due. Return a result if that fails."""
-        job = self.build_launch_job(workspace, surroundings)
-        # This comes first, since other local files make the workspace forget its link.
-        unplaced = await workspace.place_local_files(self._blame.get_base(workspace).local_files)
-        await workspace.write_dependency_files(surroundings.served_copies, job.link.files)
-        self.set_up_failure = failure = None
-        if unplaced:
-            failure = describe_unplaced_file(unplaced)
-            add_to_log(job.log, f"--- {failure.output}")
-        elif workspace.needs_setup and job.setup_commands:
-            self._claim.activity = "setting up"
-            failure = await self._run_set_up(workspace, surroundings, job)
-        if failure is None:
-            return None
-        self.set_up_failure = failure
-        return await self._blame.judge_set_up(workspace, failure, surroundings.files) or _blame_set_up(failure)
-
-    async def _run_set_up(
-        self, workspace: Workspace, surroundings: Surroundings, job: LaunchJob
-    ) -> SetUpFailure | None:
-        if job.link.builds:
-            builder = SiblingBuilder(self._parts, self._blame.get_base(workspace), surroundings, job)
-            try:
-                await workspace.write_builds(await builder.provide_archives())
-            except BuildFailed as error:
-                return error.failure
-        await workspace.begin_set_up()
-        set_up = await run_set_up(job, surroundings)
-        if set_up.failure:
-            await workspace.undo_set_up()
+    async def set_up_workspace(self, workspace: Workspace, surroundings: Surroundings) -> WorkspaceSetUp:
+        """Prepare the workspace, and run the set-up and the links if that is due."""
+        self._claim.activity = "setting up"
+        base = self._blame.get_base(workspace)
+        job = self._parts.build_launch_job(self._job, workspace)
+        prepare = partial(prepare_checkout, workspace, job, surroundings, base.local_files)
+        try:
+            job = await prepare(SiblingBuilder(self._parts, base, surroundings).provide_archives)
+        except BuildFailed as error:
+            job = await prepare()  # The agent starts all the same if the failure is the work's.
+            set_up = SetUpRun(error.failure)
         else:
-            await workspace.finish_set_up(must_run_again=set_up.lacks_links)
-        if set_up.lacks_links:
-            self.set_up_failure = set_up.unproven_failures[-1]
-        return set_up.failure
+            set_up = await _run_set_up_if_due(workspace, job, surroundings)
+        job = replace(job, variables={**job.variables, **build_secret_variables(job, base.local_files)})
+        result = None
+        if failure := set_up.failure:
+            result = await self._blame.judge_set_up(workspace, failure, surroundings.files) or _blame_set_up(failure)
+        return WorkspaceSetUp(job, surroundings, set_up.last_failure, result)
 
     async def describe_old_failures(self, workspace: Workspace) -> str:
         """Say what is known to fail before the work and need not pass, and why it fails. Nothing is run."""
@@ -264,9 +246,11 @@ class WorkTester:
         workspace = extra_runs.workspace
         surroundings = extra_runs.surroundings
         add_to_log(self._commit_tester.log, "=== the agent's workspace, since nothing passes in a fresh checkout")
-        if result := await self.set_up_workspace(workspace, surroundings):
-            return result
-        job = self.build_launch_job(workspace, surroundings)
+        set_up = await self.set_up_workspace(workspace, surroundings)
+        if set_up.result:
+            return set_up.result
+        self._claim.activity = "testing"
+        job = set_up.job
         async with workspace.discard_test_writes():
             run = await self._commit_tester.run_in_workspace(extra_runs.target, job)
         if not run.has_passed:
@@ -318,6 +302,18 @@ class WorkTester:
         is_tested = commit == workspace.commit  # Other issues may have joined since.
         report = report if is_tested or report.had_no_test else RunReport()
         return await WorkChecker(job, extra_runs, commit, run, report).check()
+
+
+async def _run_set_up_if_due(workspace: Workspace, job: LaunchJob, surroundings: Surroundings) -> SetUpRun:
+    if job.local_files_failure or not (workspace.needs_setup and job.setup_commands):
+        return SetUpRun(job.local_files_failure)
+    await workspace.begin_set_up()
+    set_up = await run_set_up(job, surroundings)
+    if set_up.failure:
+        await workspace.undo_set_up()
+    else:
+        await workspace.finish_set_up(must_run_again=set_up.lacks_links)
+    return set_up
 
 
 def _blame_set_up(failure: SetUpFailure) -> AttemptResult:

@@ -72,8 +72,8 @@ class FreshCheckout:
             file = self.folder.tree / path
             file.write_bytes(encode_manifest(path, text, file.read_bytes()))
 
-    def write_move_files(self, contents: Mapping[str, bytes]) -> None:
-        """Write files into ``MOVE_FOLDER``, before any command has run."""
+    def write_files(self, contents: Mapping[str, bytes]) -> None:
+        """Write files of the runner by their paths from the working tree, before any command has run."""
         for path, content in contents.items():
             file = self.folder.tree / path
             file.parent.mkdir(parents=True, exist_ok=True)

@@ -14,6 +14,7 @@ from bot.runner.agents.log import add_to_log
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.agents.variables.gathering import list_command_conditions
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget, check_out_fresh
+from bot.runner.libraries.checkout import PlainCheckout, prepare_checkout
 from bot.runner.libraries.kept_builds import Archive, KeptBuild
 from bot.runner.libraries.set_up import run_set_up_command
 from bot.runner.libraries.siblings import Sibling
@@ -47,31 +48,32 @@ class _PlannedBuild:
 
 @dataclass(frozen=True, slots=True)
 class SiblingBuilder:
-    """Provides the archives for the working tree of ``job``, whose work builds on ``base``."""
+    """Provides the archives for a working tree whose work builds on ``base``."""
 
     parts: RunnerParts
     base: BaseCommit
     surroundings: Surroundings
-    job: LaunchJob
 
-    async def provide_archives(self) -> dict[str, bytes]:
+    async def provide_archives(self, job: LaunchJob) -> dict[str, bytes]:
         """Return the archive of each stand-in and local build, by its path from the working tree.
 
         Raises BuildFailed, Outage, OSError and CannotStart.
         """
-        if self.job.grant_variables(agent=False).withheld_sources:  # The set-up, which would need them, does not run.
+        if job.grant_variables(agent=False).withheld_sources:  # The set-up, which would need them, does not run.
             return {}
-        linked = self.surroundings.stand_ins if self.job.link.builds else ()
+        linked = self.surroundings.stand_ins if job.link.builds else ()
         wanted = (*linked, *self.surroundings.local_builds)
         planned: list[_PlannedBuild] = []
         for toolchain in TOOLCHAINS:
             if own := [row for row in wanted if row.pin.toolchain == toolchain.name]:
-                planned += await self._plan_builds(toolchain, own)
-        return await self._provide(planned)
+                planned += await self._plan_builds(job, toolchain, own)
+        return await self._provide(job, planned)
 
-    async def _plan_builds(self, toolchain: Toolchain, wanted: Sequence[PinnedSibling]) -> list[_PlannedBuild]:
+    async def _plan_builds(
+        self, job: LaunchJob, toolchain: Toolchain, wanted: Sequence[PinnedSibling]
+    ) -> list[_PlannedBuild]:
         profile = self.parts.profile
-        tree = self.job.workspace
+        tree = job.workspace
         rows = await self._add_own_libraries(toolchain, wanted)
         stand_ins = [
             StandIn(row.pin, row.library, tree.with_name(row.sibling.name), row.sibling.commit) for row in rows.values()
@@ -80,9 +82,9 @@ class SiblingBuilder:
         request = LinkRequest(tree, self.surroundings.files, list_root_commands(setup), stand_ins)
         builds = toolchain.plan_link(request).builds
         preparation = _list_preparation(toolchain, setup)
-        variables = list_command_conditions(profile, self.job.environment, self.base.repository)
+        variables = list_command_conditions(profile, job.environment, self.base.repository)
         # A build that had the secret variables may contain them.
-        machine = (profile.name, variables, self.job.withheld_variables, profile.wrapper, profile.bubblewrap)
+        machine = (profile.name, variables, job.withheld_variables, profile.wrapper, profile.bubblewrap)
         planned: dict[str, _PlannedBuild] = {}
 
         def plan(package: str, users: tuple[str, ...]) -> _PlannedBuild:
@@ -120,25 +122,25 @@ class SiblingBuilder:
     def _clone_folder(self) -> Path:
         return self.parts.workspaces.get_clone(self.base.remote).folder
 
-    async def _provide(self, builds: Iterable[_PlannedBuild]) -> dict[str, bytes]:
+    async def _provide(self, job: LaunchJob, builds: Iterable[_PlannedBuild]) -> dict[str, bytes]:
         contents = {}
         for build in builds:
-            archive = await asyncio.to_thread(build.kept.read) or await self._build_and_keep(build)
+            archive = await asyncio.to_thread(build.kept.read) or await self._build_and_keep(job, build)
             contents[f"{locate_build(build.package)}/{archive.name}"] = archive.content
         return contents
 
-    async def _build_and_keep(self, build: _PlannedBuild) -> Archive:
-        needed = await self._provide(build.needs)
+    async def _build_and_keep(self, job: LaunchJob, build: _PlannedBuild) -> Archive:
+        needed = await self._provide(job, build.needs)
         async with self.parts.workspaces.git.take_lock(self._clone_folder / "builds.lock"):
             archive = await asyncio.to_thread(build.kept.read)  # Another slot may have built it meanwhile.
             if archive is None:
-                archive = await self._build(build, needed)
+                archive = await self._build(job, build, needed)
                 await asyncio.to_thread(build.kept.write, archive)
             return archive
 
-    async def _build(self, build: _PlannedBuild, needed: Mapping[str, bytes]) -> Archive:
+    async def _build(self, job: LaunchJob, build: _PlannedBuild, needed: Mapping[str, bytes]) -> Archive:
         base = self.base
-        add_to_log(self.job.log, f"=== a build of {build.package} at {build.sibling.commit[:12]}")
+        add_to_log(job.log, f"=== a build of {build.package} at {build.sibling.commit[:12]}")
         surroundings = replace(self.surroundings, stand_ins=(), move_variables={})
         target = CheckoutTarget("build", base.branch, base.commit, base)
         copies = {row.sibling.name: row.sibling for row in (build, *build.needs)}
@@ -146,10 +148,10 @@ class SiblingBuilder:
             tree = checkout.folder.tree
             # An agent may write into the folder of its issue.
             scratch = self._clone_folder / "build-scratch"
-            job = replace(self.job, workspace=tree, folder=scratch, siblings=checkout.folder.list_copies())
-            job = surroundings.add_to_job(job)
-            checkout.tree.write_dependency_files(surroundings.served_copies, {**job.link.files, **build.files})
-            checkout.tree.write_builds(needed)
+            job = replace(job, workspace=tree, folder=scratch, siblings=checkout.folder.list_copies())
+            local_files = replace(base.local_files, given=())  # They are the program's, and the library is built.
+            job = await prepare_checkout(PlainCheckout(checkout.tree, tree), job, surroundings, local_files)
+            checkout.write_files({path: text.encode() for path, text in build.files.items()} | {**needed})
             for command in build.preparation:
                 # It may fail for lack of a file that only the work has, and the build may not need it.
                 await run_set_up_command(job, surroundings, command)

@@ -7,15 +7,15 @@ from bot.record.looks import Sighting
 from bot.record.proof import UnpublishedReason
 from bot.runner.agents import supervise
 from bot.runner.agents.launch import LaunchJob
-from bot.runner.agents.local_sources import describe_unplaced_file, read_local_files
+from bot.runner.agents.local_sources import read_local_files
 from bot.runner.agents.log import list_filled_lines
 from bot.runner.agents.progress import ProgramProgress
 from bot.runner.agents.summary import SummaryStore
 from bot.runner.folder import IssueFiles
 from bot.runner.git.intent import WorkIntent
-from bot.runner.git.local_files import write_local_files
 from bot.runner.git.project_files import read_project_files
 from bot.runner.git.unpublished.ignored import judge_ignored_files
+from bot.runner.libraries.checkout import PlainCheckout, prepare_checkout
 from bot.runner.libraries.private import fetch_git_dependencies
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.looks.trial_tree import NO_ISSUE, TrialFailed, TrialTree
@@ -82,13 +82,9 @@ class ScriptTrials:
         project = await read_project_files(clone.bare.git, clone.commit)
         dependencies = await fetch_git_dependencies(self._parts, job.repository, [(clone.remote, project)])
         surroundings = Surroundings(project, siblings=(), stand_ins=(), dependencies=dependencies)
-        job = surroundings.add_to_job(job)
-        tree = await trial.open_tree()
-        tree.write_dependency_files(surroundings.served_copies, job.link.files)
         # A trial has only merged commits.
-        local_files = read_local_files(job.profile, job.repository, job.environment).given
-        if unplaced := await write_local_files(tree, trial.path, local_files):
-            raise TrialFailed(describe_unplaced_file(unplaced).detail)
+        local_files = read_local_files(job.profile, job.repository, job.environment)
+        job = await prepare_checkout(PlainCheckout(await trial.open_tree(), trial.path), job, surroundings, local_files)
         if failure := (await run_set_up(job, surroundings)).failure:
             raise TrialFailed(_add_output(failure.detail + failure.cause, failure.printed))
         tree = await trial.open_tree()

@@ -117,7 +117,7 @@ class PinMover:
                 if self._log_refusal(move.conflict):
                     raise PinCommandFailed("", move.conflict)
                 await asyncio.to_thread(checkout.write_manifests, move.edits)
-                checkout.write_move_files({path: text.encode() for path, text in move.files.items()})
+                checkout.write_files({path: text.encode() for path, text in move.files.items()})
             for move in () if self.only_edits else moves:
                 if not await self._run_commands(move, job):
                     return MovedPins(self.head.commit, self.surroundings)

@@ -37,4 +37,4 @@ async def check_library_sources(
     except BuildFailed as error:
         return error.failure
     # Without the links nothing has been checked, also if it is a mere proposal that has failed.
-    return set_up.unproven_failures[-1] if set_up.lacks_links else set_up.failure
+    return set_up.last_failure

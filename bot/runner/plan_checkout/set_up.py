@@ -1,6 +1,6 @@
 """Sets up and links a person's clone, with the job that the runner would use for its tests."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import nullcontext
 from dataclasses import dataclass, replace
 
@@ -8,7 +8,10 @@ from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.git.check import PublishRules
 from bot.runner.git.fresh_checkout import BaseCommit
+from bot.runner.git.local_files import LocalFiles
+from bot.runner.git.served import ServedCopy
 from bot.runner.git.tree import WorkingTree
+from bot.runner.libraries.checkout import PlainCheckout, prepare_checkout
 from bot.runner.libraries.siblings import Sibling
 from bot.runner.libraries.stand_ins import plan_link
 from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
@@ -22,6 +25,14 @@ from bot.system.files import remove_tree
 from bot.toolchains.toolchain import LINKS_FOLDER
 
 _OUTSIDE_PREFIX = "../"
+
+
+class _CheckoutAmongClones(PlainCheckout):
+    """A person's clone. The files beside it belong to all clones, and come from :func:`plan_shared_link_files`."""
+
+    async def write_dependency_files(self, served: Sequence[ServedCopy], link_files: Mapping[str, str]) -> None:
+        inside = {path: text for path, text in link_files.items() if not path.startswith(_OUTSIDE_PREFIX)}
+        await super().write_dependency_files(served, inside)
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,7 +59,7 @@ class CloneSetUp:
         async with clone.generated.reveal():
             await clone.check_submodules_are_clean(self.surroundings.files.submodules)
             await self._remove_earlier_link(notes)
-            self._write_dependency_files()
+            job = await self._prepare()
             async with clone.generated.watch_set_up(notes):
                 trees = (clone.path, *job.siblings)
                 with restore_git_settings(trees) if job.profile.has_wrapper else nullcontext():
@@ -59,12 +70,13 @@ class CloneSetUp:
         notes += await generated.discard(await generated.list_edited())
         remove_tree(self.clone.path / LINKS_FOLDER)
 
-    def _write_dependency_files(self) -> None:
+    async def _prepare(self) -> LaunchJob:
+        """Prepare the clone without local files and builds: it is the person's, and so are the libraries beside it."""
         target = self.clone.target
-        files = self.job.link.files
-        inside = {path: files[path] for path in files if not path.startswith(_OUTSIDE_PREFIX)}
         tree = WorkingTree(self.clone.path, target.branch, target.source.unbound_git, PublishRules())
-        tree.write_dependency_files(self.surroundings.served_copies, inside)
+        local_files = LocalFiles(withheld_variables=self.job.withheld_variables)
+        checkout = _CheckoutAmongClones(tree, self.clone.path)
+        return await prepare_checkout(checkout, self.job, self.surroundings, local_files)
 
 
 async def prepare_set_up(

@@ -6,13 +6,12 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from bot.runner.agents import launch
-from bot.runner.agents.local_sources import describe_unplaced_file
 from bot.runner.agents.log import add_to_log
 from bot.runner.folder import IssueFiles
 from bot.runner.git.clone import BareClone
 from bot.runner.git.fresh_checkout import CheckoutTarget, FreshCheckout, check_out_fresh
-from bot.runner.git.local_files import write_local_files
 from bot.runner.libraries.builds import BuildFailed, SiblingBuilder
+from bot.runner.libraries.checkout import PlainCheckout, prepare_checkout
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
 from bot.runner.testing.command_runs import inspect_runs, record_proven_commands, run_command
@@ -129,20 +128,12 @@ class CommitTester:
                     target.base.repository, self._get_clone(target).git, target.base.commit
                 ),
                 siblings=checkout.folder.list_copies(),
-                withheld_files=local_files.withheld,
-                withheld_variables=local_files.withheld_variables,
             )
-            if unplaced := await write_local_files(checkout.tree, checkout.folder.tree, local_files.given):
-                failure = describe_unplaced_file(unplaced)
-                add_to_log(self.log, f"--- {failure.output}")
-                job = replace(job, local_files_failure=failure)
-            job = surroundings.add_to_job(job)
-            if not self.with_caches:
-                job = _leave_out_caches(job)
-            checkout.tree.write_dependency_files(surroundings.served_copies, job.link.files)
-            checkout.tree.write_builds(await SiblingBuilder(parts, target.base, surroundings, job).provide_archives())
-            checkout.write_move_files(surroundings.move_files)
-            yield checkout, job
+            builder = SiblingBuilder(parts, target.base, surroundings)
+            plain = PlainCheckout(checkout.tree, checkout.folder.tree)
+            job = await prepare_checkout(plain, job, surroundings, local_files, builder.provide_archives)
+            checkout.write_files(surroundings.move_files)
+            yield checkout, job if self.with_caches else _leave_out_caches(job)
 
     async def _run(
         self,

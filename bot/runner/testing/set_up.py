@@ -28,6 +28,11 @@ class SetUpRun:
     def first_failure(self) -> SetUpFailure | None:
         return next(iter(self.unproven_failures), self.failure)
 
+    @property
+    def last_failure(self) -> SetUpFailure | None:
+        """The failure at which the set-up has ended early, also if it is only that of a proposal."""
+        return self.unproven_failures[-1] if self.lacks_links else self.failure
+
 
 async def run_set_up(job: LaunchJob, surroundings: Surroundings, skipped: Collection[ProjectCommand] = ()) -> SetUpRun:
     """Run the set-up commands until a proven one fails. One whose folder is missing has nothing to set up."""

@@ -117,6 +117,7 @@ class ScriptedRepository:
             siblings=siblings,
             stand_ins=stand_ins,
             served_copies=(),
+            local_builds=(),
             commands_digest="commands",
             has_wrapper=False,
             list_sibling_commits=lambda: rows,

@@ -13,9 +13,11 @@ from bot.record.proof import (
     ModelReview,
     UnpublishedReason,
 )
+from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.blame import failure_judge
 from bot.runner.blame.agent_errors import FailureSignature
 from bot.runner.folder import SavedAttempt
+from bot.runner.prompts.siblings import SiblingNote, render_siblings_section
 from bot.runner.publishing.saved_reports import locate_report
 from bot.runner.testing.earlier_tests.starts import StartFinder
 from bot.runner.testing.set_up import SetUpRun
@@ -85,6 +87,45 @@ async def test_work_without_a_test_command_must_set_up_and_is_not_called_tested(
     result = await attempt.run("work")
 
     assert (result.ending, result.passed) == (ending, None)
+
+
+FAILED_INSTALL = SetUpFailure(place_in_root(("install",))[0], "install", "the set-up command has failed", "no wheel")
+
+
+@pytest.mark.parametrize(
+    ("set_up", "is_told"),
+    [
+        (SetUpRun(), False),
+        (SetUpRun(FAILED_INSTALL), True),
+        (SetUpRun(unproven_failures=(FAILED_INSTALL,), lacks_links=True), True),
+    ],
+)
+async def test_failed_set_up_is_told_as_such_and_not_as_an_attempt(attempt, repository, monkeypatch, set_up, is_told):
+    monkeypatch.setattr("bot.runner.attempt.work_tests.run_set_up", returning(set_up))
+    repository.configure(setup=place_in_root(("install",)))
+
+    await attempt.run("work", despite_base=True)
+
+    [prompt] = attempt.prompts
+    assert ("## The set-up of this workspace" in prompt, "> no wheel" in prompt) == (is_told, is_told)
+    assert "## The last attempt" not in prompt
+
+
+async def test_failed_set_up_does_not_hide_why_the_last_attempt_failed(attempt, repository, monkeypatch):
+    monkeypatch.setattr("bot.runner.attempt.work_tests.run_set_up", returning(SetUpRun(FAILED_INSTALL)))
+    repository.configure(setup=place_in_root(("install",)))
+    attempt.files.update_attempt(failure="the totals were wrong")
+
+    await attempt.run("work", despite_base=True)
+
+    assert "It failed: the totals were wrong." in attempt.prompts[0]
+
+
+@pytest.mark.parametrize("is_set_up", [True, False])
+def test_library_is_called_linked_only_after_a_whole_set_up(is_set_up):
+    section = render_siblings_section([SiblingNote("core", "abc", package="core")], is_set_up=is_set_up)
+
+    assert ("ecos has linked it" in section, "Your commands may lack it" in section) == (is_set_up, not is_set_up)
 
 
 @pytest.mark.parametrize(

@@ -197,16 +197,16 @@ class MendingChance:
     ) -> supervise.ProgramEnding:
         summary = self._summary.read_report(self._job.turn).summary
         self._summary.begin_turn(self._job.turn, continues_work=True)
-        await self._tester.set_up_workspace(workspace, surroundings)
+        set_up = await self._tester.set_up_workspace(workspace, surroundings)
         prompt = self._parts.build_prompt(
             self._job,
             context,
             workspace.base,
             siblings=surroundings.describe_for_agent(),
-            set_up_failure=self._tester.set_up_failure,
+            set_up_failure=set_up.failure,
         )
         prompt += complaints.render_task() + _SUMMARY_TEMPLATE.format(summary=format_block_quote(summary))
-        job = self._claim.begin_mending(self._tester.build_launch_job(workspace, surroundings))
+        job = self._claim.begin_mending(set_up.job)
         try:
             ending = await run_agent_through_outages(job, prompt, self._claim.progress)
             Refusals(self._parts, self._job).record(workspace, ending.refused_calls)
