@@ -4,10 +4,13 @@ import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from bot.basics.frozen import dataclass
+from bot.text.disarm import disarm_words
 
 ISSUE_TRAILER = "Ecos-Issue"
 DROP_TRAILER = "Ecos-Dropped"
 WHOLE_REPAIR_LINE = "Ecos-Repairs: pull-request"
+_CLOSING_WORDS = r"\b(?:close[sd]?|fix(?:e[sd])?|resolve[sd]?)(?::\s*|\s+)\S{0,200}(?:#|GH-|/issues/|/pull/)"
+"""Matches one of GitHub's closing keywords and the reference after it, up to the number."""
 _REVERTED_COMMIT = re.compile(r"^This reverts commit ([0-9a-f]{7,64})\b", re.MULTILINE)
 
 
@@ -39,8 +42,12 @@ class BranchCommit:
 
 def has_closing_words(message: str, issue: int) -> bool:
     """Return whether GitHub may close the issue with this number once a commit with ``message`` is merged."""
-    pattern = rf"\b(?:close[sd]?|fix(?:e[sd])?|resolve[sd]?):?\s+\S{{0,200}}(?:#|GH-|/issues/){issue}\b"
-    return re.search(pattern, message, re.IGNORECASE) is not None
+    return re.search(rf"{_CLOSING_WORDS}{issue}\b", message, re.IGNORECASE) is not None
+
+
+def disarm_closing_words(message: str) -> str:
+    """Return ``message`` changed so that it closes nothing. Its other references stay."""
+    return re.sub(rf"{_CLOSING_WORDS}[0-9]+", lambda match: disarm_words(match[0]), message, flags=re.IGNORECASE)
 
 
 def find_issue_commits(commits: Sequence[BranchCommit], removed: Collection[str] = ()) -> dict[int, list[str]]:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.text.issue_commits import BranchCommit, find_issue_commits, make_subject_distinct
+from bot.text.issue_commits import BranchCommit, disarm_closing_words, find_issue_commits, make_subject_distinct
 
 WORK = "Index\n\nEcos-Issue: 3"
 REPAIR = "Repair: Index\n\nEcos-Issue: 3"
@@ -42,3 +42,17 @@ def test_rebased_revert_finds_its_issue_although_agents_chose_one_subject():
     for issue in (1, 2, 3):
         commits.append(BranchCommit(str(issue), f"{make_subject_distinct('Round', commits)}\n\nEcos-Issue: {issue}"))
     assert [*find_issue_commits([*commits, BranchCommit("4", revert(9, 'Revert "Round"'))])] == [2, 3]
+
+
+@pytest.mark.parametrize(
+    ("message", "disarmed"),
+    [
+        ("Fixes #2, and closes acme/api#31", "Fixes ＃2, and closes acme/api＃31"),
+        ("RESOLVED: GH-2", "RESOLVED: GH‑2"),
+        ("fix:#2", "fix:＃2"),
+        ("fix https://github.com/acme/api/pull/2", "fix https：//github.com/acme/api/pull／2"),
+        ("Fix the prefix #2 of @cache", "Fix the prefix #2 of @cache"),
+    ],
+)
+def test_only_references_after_a_closing_keyword_are_disarmed(message, disarmed):
+    assert disarm_closing_words(message) == disarmed

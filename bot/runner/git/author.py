@@ -10,6 +10,7 @@ from bot.basics.errors import UserMistake
 from bot.runner.git.own_commits import record_own_commits
 from bot.runner.git.program import Git, GitFailed
 from bot.system.files import write_script
+from bot.text.issue_commits import disarm_closing_words
 
 SIGNING_TIMEOUT_SECONDS = 30
 DEFAULT_ADDRESS = "ecos@localhost"
@@ -68,7 +69,8 @@ class UserCommitMaker:
 
         Raises SigningFailed.
         """
-        commit = await self._write_commit(tree, parents, message)
+        # A revert quotes a subject that a person may have written. GitHub obeys a keyword even at a later release.
+        commit = await self._write_commit(tree, parents, disarm_closing_words(message))
         record_own_commits(self._clone, [commit])
         return commit
 

@@ -158,6 +158,15 @@ async def test_commit_is_signed_and_a_locked_key_fails_without_a_prompt(origin):
 
 
 @pytest.mark.slow
+async def test_published_commit_has_no_closing_keyword_even_if_it_quotes_one(origin):
+    work = await origin.open_prepared_workspace()
+    write_files(work.path, {"b.txt": "b"})
+    changes = await work.collect_changes()
+    await work.publish(changes, await work.build_commit(changes, 'Revert "Sort, fixes #2"'))
+    assert "#2" not in run_git_command(origin.bare, "log", "-1", "--format=%B", work.branch)
+
+
+@pytest.mark.slow
 async def test_workspace_from_an_earlier_release_publishes_only_its_unpushed_changes(origin):
     work = await origin.open_prepared_workspace()
     await publish_workspace(work, {"private.txt": "private"})
