@@ -69,7 +69,7 @@ from bot.state.feature_tables.claims import ClaimStage
 from bot.state.feature_tables.consent import RequestKind
 from bot.state.feature_tables.job_waits import JobObstacle
 from bot.state.feature_tables.merge_tests import MergeTestOutcome
-from bot.state.feature_tables.merges import GitHubOnly, MergeStage, UntestedReason
+from bot.state.feature_tables.merges import GitHubOnly, MergeStage, RebaseObstacle, UntestedReason
 from bot.state.feature_tables.orders import RoundOutcome
 from bot.state.feature_tables.plan_reviews import PlanReviewStage
 from bot.state.feature_tables.repairs import RepairReason
@@ -194,6 +194,7 @@ WALKS: dict[str, Iterable[str]] = {
     "features/pulls/checks:unread:cause": UnresolvedCause,
     "features/pulls/merging:gap_unannounced:outcome": _GAPS,
     "features/pulls/merging:github_only:reason": GitHubOnly,
+    "features/pulls/merging:not_rebased:obstacle": RebaseObstacle,
     "features/pulls/merging:omission:why": (
         *without(OmissionReason, OmissionReason.DROPPED_WORK),
         "elsewhere",

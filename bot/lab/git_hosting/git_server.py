@@ -118,10 +118,10 @@ class GitServer:
             self._blame(pusher, f"{name} was deleted")
         for name, sha in sorted(after.items() - before.items()):
             commits, pulls = world.store.commits, world.store.open_from(Ref(repo, name))
-            for ids, message in self.git.commits(repo, sha, [*before.values()]):
+            for ids, message, is_signed in self.git.commits(repo, sha, [*before.values()]):
                 pull = pulls[0].at if pulls else None
                 first, second, *_ = (*ids[1:], None, None)
-                made = Commit(ids[0], first, repo, name, self.git, message, stamp, pull, second)
+                made = Commit(ids[0], first, repo, name, self.git, message, stamp, pull, second, is_signed)
                 commits = commits.set(made.sha, made)
             store = replace(world.store, commits=commits)
             if name == store.default_branch(repo):

@@ -163,13 +163,14 @@ class Repositories:
         if instructions:
             self.run(repo, "update-ref", "--stdin", given=instructions.encode())
 
-    def commits(self, repo: RepoId, sha: str, known: list[str]) -> Iterator[tuple[list[str], str]]:
-        """Those of ``sha`` that ``known`` lack: each one's id with those of its parents, and its message."""
+    def commits(self, repo: RepoId, sha: str, known: list[str]) -> Iterator[tuple[list[str], str, bool]]:
+        """Those of ``sha`` that ``known`` lack: the ids of each and its parents, its message, and if it is signed."""
         limits = "".join(f"^{one}\n" for one in known).encode()
-        log = self.run(repo, "log", "-z", "--format=%H %P%n%B", sha, "--stdin", given=limits)
+        log = self.run(repo, "rev-list", "--header", "--parents", sha, "--stdin", given=limits)
         for entry in log.decode(errors="replace").split("\0")[:-1]:
-            ids, _, message = entry.partition("\n")
-            yield ids.split(), message.strip()
+            headers, _, indented = entry.partition("\n\n")
+            message = "\n".join(line.removeprefix("    ") for line in indented.split("\n"))
+            yield headers.partition("\n")[0].split(), message.strip(), "\ngpgsig " in headers
 
 
 def _identity(by: Signature) -> str:

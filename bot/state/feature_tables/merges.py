@@ -94,6 +94,15 @@ class MergeCause(StrEnum):
     """It has commits that a forced push has removed from its base. The names are that branch, and the newest ones."""
     REMOVED_COMMIT_AND_MERGES = "removed-commit-and-merges"
     """The same in a branch with merge commits, whose own changes a rebase would lose."""
+    ARCHIVED = "archived"
+    NO_METHOD = "no-method"
+    """The settings of its repository and the rules of its base have no method in common."""
+    NOT_REBASEABLE = "not-rebaseable"
+    """GitHub cannot rebase it, and allows no other method."""
+    UNSIGNED_COMMITS = "unsigned-commits"
+    """A rule requires signatures, and the commits of the names have none that is verified."""
+    PIN_VOIDS_APPROVAL = "pin-voids-approval"
+    """A rule will ask for a new approval after the commit that moves its pins."""
 
 
 class GitHubOnly(StrEnum):
@@ -237,6 +246,16 @@ class UnawaitedChecks:
     """The checks of earlier pull requests that its workflows no longer run for it."""
 
 
+class RebaseObstacle(StrEnum):
+    """Why a pull request is not rebased, although its repository allows that."""
+
+    SIGNATURES = "signatures"
+    COMMITS = "commits"
+    """GitHub says that its commits cannot be rebased."""
+    POSSIBLE = "possible"
+    """GitHub has yet to say that, or the merge may add a commit. The substitute is used only if it says so."""
+
+
 @dataclass(frozen=True, slots=True)
 class MethodSubstitute:
     """The method that a merge will use, if the policy has ``chosen`` another, or if it harms later merges."""
@@ -245,6 +264,7 @@ class MethodSubstitute:
     used: MergeMethod
     joins_bases: bool = False
     """Whether the pull request is between the base and the default branch, which need a merge commit."""
+    obstacle: RebaseObstacle | None = None
 
 
 @dataclass(frozen=True, slots=True)

@@ -73,6 +73,7 @@ BRANCH = find_shapes(
 PROTECTION = find_shapes("features.pulls.merging.remote.branch_rules:BranchProtection")
 RULE = find_shapes("cli.checkup.gates:_BranchRule", "features.pulls.merging.remote.branch_rules:BranchRule")
 COMMIT = find_shapes(
+    "features.pulls.merging.remote.base_demands:VerifiedCommit",
     "features.pulls.merging.remote.remote_repository:_PullCommit",
     "github.files.comparison:ComparedCommit",
     "github.files.git_objects:_Commit",

@@ -387,6 +387,8 @@ async def test_rebase_leaves_out_a_clean_merge_commit_and_refuses_one_with_edits
         await checkout.git("merge", "--no-edit", "-s", "ours" if has_edits else "ort", "origin/main")
         await checkout.git("push", "origin", "work")
 
+        await checkout.fetch_merge_state(number)
+        assert (await checkout.api(f"/pulls/{number}")).json()["rebaseable"] is not has_edits
         assert (await checkout.merge(number, "rebase")).status_code == status
 
         await checkout.git("fetch")
@@ -403,3 +405,21 @@ async def test_commit_that_two_repositories_share_is_found_in_both(tmp_path: Pat
         await checkout.git("push", lab.build_person_url("web"), "work")
 
         assert (await checkout.api(f"/commits/{shared}/check-runs")).status_code == 200
+
+
+@pytest.mark.long
+async def test_only_a_pushed_commit_with_a_signature_is_verified(tmp_path: Path) -> None:
+    async with run_lab(tmp_path, shop("api")) as lab:
+        checkout = await cloned(lab, tmp_path)
+        number = await checkout.propose("work", "Abcde")
+        await checkout.commit("ABcde")
+        headers, _, _ = (await checkout.git("cat-file", "commit", "HEAD")).partition("\n\n")
+        message = "Sign it\n\n    An indented line"
+        (tmp_path / "signed").write_bytes(f"{headers}\ngpgsig made\n \n up\n\n{message}\n".encode())
+        signed = await checkout.git("hash-object", "-w", "-t", "commit", str(tmp_path / "signed"))
+        await checkout.git("push", "origin", f"{signed.strip()}:refs/heads/work")
+
+        commits = [row["commit"] for row in (await checkout.api(f"/pulls/{number}/commits")).json()]
+
+        shown = [(commit["message"], commit["verification"]["verified"]) for commit in commits]
+        assert shown == [("Abcde", False), (message, True)]

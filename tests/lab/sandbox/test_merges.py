@@ -73,6 +73,45 @@ ecosystem:
     assert world.act(acts.MergePull("anna", WAZAA, 1), START).kind == "issue-merged"
 
 
+def test_branch_whose_earlier_commit_conflicts_is_mergeable_but_not_rebaseable(world):
+    anna = person(world, "anna")
+    anna.now += 60_000
+    assert anna.json("GET", PULL)["rebaseable"] is True
+    world.act(acts.Push("anna", WAZAA, 30, {"b.py": "1"}), START)
+    world.act(acts.WriteFile("anna", WAZAA, "b.py", "2"), START)
+    world.act(acts.Push("anna", WAZAA, 30, {"b.py": "2"}), START)
+
+    answers = [anna.json("GET", PULL) for _ in range(2)]
+
+    assert [(shown["mergeable"], shown["rebaseable"]) for shown in answers] == [(None, None), (True, False)]
+    assert (
+        "can't be rebased" in json.loads(anna.call("PUT", f"{PULL}/merge", {"merge_method": "rebase"}).body)["message"]
+    )
+    assert anna.status("PUT", f"{PULL}/merge", {"merge_method": "squash"}) == 200
+
+
+@pytest.mark.parametrize(
+    ("is_signed", "method", "state", "status"),
+    [
+        (True, "merge", "clean", 200),
+        (True, "squash", "clean", 200),
+        (True, "rebase", "clean", 405),
+        (False, "merge", "blocked", 405),
+        (False, "squash", "blocked", 405),
+    ],
+)
+def test_rule_for_signatures_refuses_a_rebase_and_each_unsigned_commit(world, is_signed, method, state, status):
+    commits = {sha: replace(made, is_signed=is_signed) for sha, made in world.store.commits.items()}
+    world.store = replace(world.store, commits=world.store.commits.update(commits))
+    anna = person(configure(world, needs_signatures=True), "anna")
+    anna.now += 60_000
+
+    assert [rule["type"] for rule in anna.json("GET", f"/repos/{WAZAA}/rules/branches/main")] == ["required_signatures"]
+    assert [row["commit"]["verification"]["verified"] for row in anna.json("GET", f"{PULL}/commits")] == [is_signed]
+    assert anna.json("GET", PULL)["mergeable_state"] == state
+    assert anna.status("PUT", f"{PULL}/merge", {"merge_method": method}) == status
+
+
 def test_ruleset_shows_its_merge_methods_and_refuses_the_others(world):
     anna = person(configure(world, rule_merge_methods=("squash",)), "anna")
     [rule] = anna.json("GET", "/repos/gerivdb/WAZAA/rules/branches/main")

@@ -163,6 +163,8 @@ def announce_method(pinned: PinnedPull, language: Language) -> Markdown:
     other = pinned.other_method
     if other is None:
         return Markdown("")
+    if other.obstacle:
+        return TEXTS[language].not_rebased(obstacle=other.obstacle.value, used=other.used.value)
     return TEXTS[language].other_method(chosen=other.chosen.value, used=other.used.value, joins_bases=other.joins_bases)
 
 

@@ -18,12 +18,19 @@ from bot.lab.sandbox.model.commits import (
     commit,
     is_default,
     parting,
-    sort_oldest_first,
     tip,
     tip_of,
 )
 from bot.lab.sandbox.model.git import Signature
-from bot.lab.sandbox.model.merging import check_merge_method, check_mergeable, check_needs_no_queue, conflicts
+from bot.lab.sandbox.model.merging import (
+    check_merge_method,
+    check_mergeable,
+    check_needs_no_queue,
+    check_signatures,
+    conflicts,
+    is_rebaseable,
+    list_new_commits,
+)
 from bot.lab.sandbox.model.records import Commit, Issue, Ref, Repository, Stamp
 from bot.lab.sandbox.model.refusal import Refusal, invalid
 from bot.lab.sandbox.model.store import Store
@@ -66,11 +73,12 @@ def _list_merged_messages(store: Store, pull: Issue, options: MergeOptions) -> l
     """List the commit messages that reach the base. A squash repeats them, unless it has a message of its own."""
     if store.git is None:  # The messages are made up.
         return []
+    own = [] if options.method == "rebase" else [_write_message(store, pull, options)]
     if options.method == "squash" and options.message is not None:
-        return [options.message]
+        return own
     branch = branch_of(pull)
     commits = ancestry(store, branch.head) - ancestry(store, branch.base)
-    return [store.commits[sha].message for sha in sorted(commits)]
+    return [*own, *(store.commits[sha].message for sha in sorted(commits))]
 
 
 def named_to_close(store: Store, here: RepoId, text: str) -> Iterator[IssueId]:
@@ -191,7 +199,7 @@ def merge_base_into_branch(store: Store, by: By, item: Issue, now: Instant) -> C
         if (sha := store.git.merge(repo, base, branch.head, signed, (branch.head, base))) is None:
             raise conflict
         made = Commit(sha, base, repo, name, store.git, message, stamp)
-    made = replace(made, parent=branch.head, merges=base, pull=item.at)
+    made = replace(made, parent=branch.head, merges=base, pull=item.at, is_signed=True)
     return receive(replace(store, commits=store.commits.set(made.sha, made)), stamp, branch.ref, made.sha)
 
 
@@ -202,6 +210,11 @@ def merge_pull(store: Store, by: By, item: Issue, now: Instant, options: MergeOp
     check_merge_method(store.repositories[item.at.repo], options.method)
     check_needs_no_queue(store, branch_of(item))
     check_mergeable(store, branch_of(item), passes_rules=options.passes_rules)
+    if not options.passes_rules:
+        check_signatures(store, branch_of(item), options.method)
+    # The act of a person in a story merges despite a conflict.
+    if options.method == "rebase" and not (conflicts(store, branch_of(item)) or is_rebaseable(store, branch_of(item))):
+        raise Refusal(405, "This branch can't be rebased")
     *replayed, made = _make_commits(store, Stamp(by.user, now), item, options)
     store = replace(store, commits=store.commits.update({each.sha: each for each in replayed}))
     messages = _list_merged_messages(store, item, options)
@@ -222,18 +235,21 @@ def _name_squash(store: Store, item: Issue) -> str:
 def _write_message(store: Store, item: Issue, options: MergeOptions) -> str:
     is_squash = options.method == "squash"
     usual = _name_squash(store, item) if is_squash else f"Merge pull request #{item.at.number}"
-    return f"{options.title or usual}\n\n{options.message or ''}".strip()
+    usual_message = item.title if options.method == "merge" else ""
+    return f"{options.title or usual}\n\n{usual_message if options.message is None else options.message}".strip()
 
 
 def _make_commits(store: Store, stamp: Stamp, item: Issue, options: MergeOptions) -> list[Commit]:
     """Make the new commits of the base, oldest first; without real git always one. Raises Refusal(405)."""
     repo, branch, message = item.at.repo, branch_of(item), _write_message(store, item, options)
     into, base = branch.into, tip_of(store, Ref(repo, branch.into))
+    is_rebase = options.method == "rebase"
     if store.git is None or base is None:
         draft = Draft(repo, base, into, f"{base}/{into}", brought(store, item), message)
-        return [commit(store, stamp, draft)[1]]
-    is_rebase = options.method == "rebase"
-    messages = _list_to_replay(store, branch.head, base) if is_rebase else {branch.head: message}
+        return [replace(commit(store, stamp, draft)[1], is_signed=not is_rebase)]
+    messages = {branch.head: message}
+    if is_rebase:
+        messages = {made.sha: made.message for made in list_new_commits(store, branch) if not made.merges}
     second_parent = branch.head if options.method == "merge" else None
     made, parent = [], base
     for head, words in messages.items():
@@ -242,28 +258,11 @@ def _make_commits(store: Store, stamp: Stamp, item: Issue, options: MergeOptions
         sha = store.git.merge(repo, base, head, signed, parents)
         if sha is None:
             raise Refusal(405, "Pull Request has merge conflicts")
-        made.append(Commit(sha, parent, repo, into, store.git, words, stamp, merges=second_parent))
+        made.append(
+            Commit(sha, parent, repo, into, store.git, words, stamp, merges=second_parent, is_signed=not is_rebase)
+        )
         parent = sha
     return made
-
-
-def _list_to_replay(store: Store, head: str, base: str) -> dict[str, str]:
-    """List the messages of the commits that ``base`` lacks, by id, oldest first. Raises Refusal(405)."""
-    lacking = ancestry(store, head) - ancestry(store, base)
-    commits = [store.commits[sha] for sha in sort_oldest_first(store, lacking)]
-    messages = {made.sha: made.message for made in commits if not made.merges}
-    # A rebase leaves merge commits out, and GitHub refuses one that would give other files than a merge.
-    if not messages or any(_is_merge_with_edits(store, made) for made in commits):
-        raise Refusal(405, "This branch can't be rebased")
-    return messages
-
-
-def _is_merge_with_edits(store: Store, made: Commit) -> bool:
-    if not (store.git and made.parent and made.merges):
-        return False
-    signed = Signature(store.users[made.author.by].login, made.author.at, made.message)
-    clean = store.git.merge(made.repo, made.parent, made.merges, signed, ())
-    return clean is None or store.git.read_tree(made.repo, clean) != made.tree
 
 
 def merged(

@@ -12,6 +12,7 @@ from bot.lab.sandbox.model.merging import (
     check_pull_rule,
     conflicts,
     has_just_moved,
+    is_rebaseable,
     required_in,
 )
 from bot.lab.sandbox.model.records import MERGE_METHODS, Ref
@@ -58,6 +59,8 @@ def show(call: Call) -> Outcome:
     call.tried_merges[pull.at] = tips
     if pull.open and (not is_tried or any(has_just_moved(store, sha, call.now) for sha in tips)):
         shown |= {"mergeable": None, "mergeable_state": "unknown"}
+    elif pull.open:
+        shown["rebaseable"] = is_rebaseable(store, branch)
     return Outcome(200, shown)
 
 
@@ -141,6 +144,7 @@ def show_branch(call: Call) -> Outcome:
         or repo.is_strict
         or repo.needs_linear_history
         or repo.needs_merge_queue
+        or repo.needs_signatures
         or repo.updaters is not None
         or repo.required_approvals
         or repo.rule_merge_methods != MERGE_METHODS
@@ -190,6 +194,8 @@ def list_rules(call: Call) -> Outcome:
     rules = [{"type": "required_linear_history", **ruleset}] if call.repo.needs_linear_history else []
     if call.repo.needs_merge_queue:
         rules.append({"type": "merge_queue", **ruleset})
+    if call.repo.needs_signatures:
+        rules.append({"type": "required_signatures", **ruleset})
     if call.repo.updaters is not None:
         rules.append({"type": "update", **ruleset})
     if call.repo.required_approvals or call.repo.rule_merge_methods != MERGE_METHODS:

@@ -1,18 +1,20 @@
 """Which checks a repository requires before a merge, and which of them a commit has not passed."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Literal
 
 from bot.basics.vocabulary import Instant, RepoId, Visibility
 from bot.lab.sandbox.model.check_records import CheckRun, Required
-from bot.lab.sandbox.model.commits import changes, tip_of
-from bot.lab.sandbox.model.records import Branch, Issue, Ref, Repository
+from bot.lab.sandbox.model.commits import ancestry, changes, sort_oldest_first, tip_of
+from bot.lab.sandbox.model.git import Signature
+from bot.lab.sandbox.model.records import Branch, Commit, Issue, Ref, Repository
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.model.store import Store
 
 PASSED = ("success", "neutral", "skipped")
 MERGEABILITY_DELAY = 500
 """Milliseconds that GitHub takes to find out whether a pull request can be merged."""
+MAX_REBASED_COMMITS = 100
 Why = Literal["expected", "in progress", "failing"]
 _WHY: dict[str, Why | None] = {"success": None, "pending": "in progress", "failure": "failing", "error": "failing"}
 
@@ -77,6 +79,55 @@ def conflicts(store: Store, branch: Branch) -> bool:
     return bool(both and both & changes(store, tip, branch.head).keys())
 
 
+def list_new_commits(store: Store, branch: Branch) -> list[Commit]:
+    """List the commits of the branch that its base lacks, oldest first."""
+    tip = tip_of(store, Ref(branch.ref.repo, branch.into)) or branch.base
+    lacking = ancestry(store, branch.head) - ancestry(store, tip)
+    return [store.commits[sha] for sha in sort_oldest_first(store, lacking) if sha in store.commits]
+
+
+def is_rebaseable(store: Store, branch: Branch) -> bool:
+    """Whether each commit applies to the base, and the result is that of a merge. A rebase leaves merges out."""
+    commits = list_new_commits(store, branch)
+    if len(commits) > MAX_REBASED_COMMITS or all(made.merges for made in commits):
+        return False
+    if any(_is_merge_with_edits(store, made) for made in commits):
+        return False
+    has_merge = any(made.merges for made in commits)
+    # The commits before a merge of the base began at an older commit of it.
+    start = (commits[0].parent if has_merge else None) or branch.base
+    steps = (replace(branch, head=made.sha, base=start) for made in commits[:-1])
+    return not any(conflicts(store, step) for step in (branch, *steps))
+
+
+def _is_merge_with_edits(store: Store, made: Commit) -> bool:
+    if not (store.git and made.parent and made.merges):
+        return False
+    signed = Signature(store.users[made.author.by].login, made.author.at, made.message)
+    clean = store.git.merge(made.repo, made.parent, made.merges, signed, ())
+    return clean is None or store.git.read_tree(made.repo, clean) != made.tree
+
+
+def _needs_signatures(store: Store, branch: Branch) -> bool:
+    repo = store.repositories[branch.ref.repo]
+    return repo.needs_signatures and has_rules(store, repo.id) and branch.into == repo.default_branch
+
+
+def lacks_signatures(store: Store, branch: Branch) -> bool:
+    """Whether a rule refuses a commit of the branch. That blocks even a squash, which GitHub would sign."""
+    return _needs_signatures(store, branch) and not all(made.is_signed for made in list_new_commits(store, branch))
+
+
+def check_signatures(store: Store, branch: Branch, method: str) -> None:
+    """Raise Refusal(405) in GitHub's words if the merge would bring the base an unsigned commit."""
+    if method == "rebase" and _needs_signatures(store, branch):
+        raise Refusal(
+            405, "Base branch requires signed commits. Rebase merges cannot be automatically signed by GitHub"
+        )
+    if lacks_signatures(store, branch):
+        raise Refusal(405, "Repository rule violations found\n\nCommits must have verified signatures.")
+
+
 def is_behind(store: Store, branch: Branch) -> bool:
     """Whether a rule wants the branch to have the newest commit of its base, and it does not."""
     repo = store.repositories[branch.ref.repo]
@@ -110,6 +161,14 @@ def lacks_approvals(store: Store, pull: Issue) -> bool:
         return False
     approvers = {review.author for review in store.comments_on(pull.at) if review.verdict == "approved"}
     return len(approvers) < repo.required_approvals
+
+
+def is_blocked(store: Store, pull: Issue, branch: Branch) -> bool:
+    """Whether a rule is unmet. One that restricts updates always is, although some may bypass it."""
+    repo = store.repositories[pull.at.repo]
+    is_restricted = repo.updaters is not None and branch.into == repo.default_branch
+    lacks_checks = bool(missing_on(store, branch))
+    return is_restricted or lacks_checks or lacks_approvals(store, pull) or lacks_signatures(store, branch)
 
 
 def check_pull_rule(store: Store, pull: Issue, method: str) -> None:

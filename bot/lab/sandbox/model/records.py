@@ -61,6 +61,7 @@ class Repository:
     ``updaters``: if set, a ruleset restricts updates of that branch, and only these accounts bypass it.
     ``required_approvals`` and ``rule_merge_methods``: what a ruleset asks of a pull request for that branch.
     ``needs_merge_queue``: a ruleset lets only the merge queue merge into it.
+    ``needs_signatures``: a ruleset lets only verified commits into it.
     """
 
     id: RepoId
@@ -83,6 +84,7 @@ class Repository:
     admins_pass: bool = False
     pushers: tuple[UserId, ...] | None = None
     updaters: tuple[UserId, ...] | None = None
+    needs_signatures: bool = False
     required_approvals: int = 0
     rule_merge_methods: tuple[str, ...] = MERGE_METHODS
     needs_merge_queue: bool = False
@@ -92,7 +94,10 @@ class Repository:
 
 @dataclass(frozen=True, slots=True)
 class Commit:
-    """``pull``: the pull request that brought it. ``merges``: its second parent."""
+    """``pull``: the pull request that brought it. ``merges``: its second parent.
+
+    ``is_signed``: GitHub has made and signed it, or it was pushed with a signature. Each signature counts as verified.
+    """
 
     sha: str
     parent: str | None
@@ -104,6 +109,7 @@ class Commit:
     author: Stamp
     pull: IssueId | None = None
     merges: str | None = None
+    is_signed: bool = False
 
     @property
     def tree(self) -> Tree:

@@ -65,7 +65,8 @@ def rest_commit(store: Store, repo: Repository, sha: str) -> Json:
     at = known.author.at if known else repo.created_at
     person = {"name": login, "email": f"{login}@users.noreply.github.com", "date": iso(at)}
     tree = sha_of(f"tree/{sha}")
-    unsigned = {"verified": False, "reason": "unsigned"}
+    is_signed = known is not None and known.is_signed
+    verification = {"verified": is_signed, "reason": "valid" if is_signed else "unsigned"}
     return {
         "sha": sha,
         "node_id": f"C_{sha}",
@@ -82,6 +83,6 @@ def rest_commit(store: Store, repo: Repository, sha: str) -> Json:
             "tree": {"sha": tree, "url": f"{api}/git/trees/{tree}"},
             "url": f"{api}/git/commits/{sha}",
             "comment_count": 0,
-            "verification": unsigned | dict.fromkeys(("signature", "payload", "verified_at")),
+            "verification": verification | dict.fromkeys(("signature", "payload", "verified_at")),
         },
     }

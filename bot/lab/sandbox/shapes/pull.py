@@ -5,7 +5,7 @@ from dataclasses import replace
 from bot.basics.errors import BrokenInvariant
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.lab.sandbox.model.commits import changes
-from bot.lab.sandbox.model.merging import conflicts, is_behind, is_unstable, lacks_approvals, missing_on
+from bot.lab.sandbox.model.merging import conflicts, is_behind, is_blocked, is_unstable
 from bot.lab.sandbox.model.records import Branch, Comment, Issue, Repository
 from bot.lab.sandbox.model.rights import association
 from bot.lab.sandbox.model.store import Store
@@ -147,7 +147,7 @@ def _merge_state(store: Store, one: Issue) -> str:
         return "draft"
     if is_behind(store, branch_of(one)):
         return "behind"
-    if missing_on(store, branch_of(one)) or lacks_approvals(store, one):
+    if is_blocked(store, one, branch_of(one)):
         return "blocked"
     return "unstable" if is_unstable(store, branch_of(one)) else "clean"
 

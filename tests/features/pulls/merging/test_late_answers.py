@@ -6,6 +6,7 @@ from dataclasses import replace
 import pytest
 
 from bot.features.oversight.awareness.needs import describe_entry
+from bot.features.pulls.merging.remote.branch_rules import list_merge_methods
 from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
 from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox.direct import Port
@@ -47,7 +48,7 @@ def test_merge_method_is_one_that_the_repository_allows_now_although_its_etag_is
         return port.send(call, START)
 
     remote = RemoteRepository(send, 1, parse_issue_name(FIRST).repo)
-    assert asyncio.run(remote.choose_merge_method("main", None)) == "merge"
+    assert list_merge_methods(*asyncio.run(remote.fetch_method_limits("main"))) == ["merge", "squash", "rebase"]
     only_squash = replace(repo, merge_methods=("squash",))
     world.store = replace(world.store, repositories=world.store.repositories.set(repo.id, only_squash))
-    assert asyncio.run(remote.choose_merge_method("main", None)) == "squash"
+    assert list_merge_methods(*asyncio.run(remote.fetch_method_limits("main"))) == ["squash"]

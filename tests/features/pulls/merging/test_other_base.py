@@ -8,8 +8,7 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import Language, PinKind, RepoName
 from bot.features.pulls.merging.predicting.listing import fetch_merge_listing
 from bot.features.pulls.merging.predicting.prediction import predict_from_state
-from bot.features.pulls.merging.remote.merge_method import fetch_merge_method
-from bot.features.pulls.merging.remote.remote_repository import find_remote_repository
+from bot.features.pulls.merging.remote.merge_method import fetch_method_options
 from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.features.pulls.merging.testing.tested import FilesAfterMerges, judge_merge_test
 from bot.features.pulls.merging.texts import announce_method
@@ -175,6 +174,29 @@ def test_merge_by_hand_without_an_adoption_closes_an_issue_that_was_reported_don
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize(
+    ("method", "title", "message"),
+    [
+        ("squash", "Sort, as in #7", "Sort, as in #7 (#900)\n\nRefs #{issue}"),
+        ("squash", "Sort (fixes #7)", "Sort (fixes ＃7) (#900)\n\nRefs #{issue}"),
+        ("merge", "Sort, as in #7", "Merge pull request #900\n\nSort, as in #7"),
+        ("merge", "Sort (fixes #7)", "Sort (fixes ＃7) (#900)\n\nSort (fixes ＃7)"),
+    ],
+)
+def test_commit_of_a_merge_into_the_base_has_no_keyword_for_a_release_to_obey(method, title, message):
+    desk = start_with_library_for_develop(merge_method=method)
+    desk.do(acts.EditIssue, FIRST, title=title)
+    desk.settle()
+
+    desk.merge(FIRST)
+
+    store = desk.world.store
+    made = store.commits[store.issues[desk.get_item_id(FIRST)].branch.merged]
+    assert made.message == message.format(issue=desk.get_item_id(desk.issues[0]).number)
+    assert not is_first_issue_open(desk)
+
+
+@pytest.mark.slow
 @pytest.mark.guard
 def test_dependents_stop_if_the_merge_turns_the_base_red():
     desk = start_with_library_for_develop()
@@ -211,9 +233,10 @@ def test_pull_request_between_the_base_and_the_default_branch_gets_a_merge_commi
     settings = {f"allow_{name}": name.split("_")[0] in allowed for name in SETTING_NAMES}
     desk = make_desk(answers={"lib/pulls/9": pull, "lib": settings, f"lib/branches/{into}": show_branch()})
     desk.state.policy = replace(desk.state.policy, merge_methods=MergeMethods(MergeMethod(chosen)))
-    remote = find_remote_repository(LIB.repo, desk.state, desk.send)
+    shown = asyncio.run(desk.remote.fetch_pull(LIB.number))
 
-    method, substitute = asyncio.run(fetch_merge_method(LIB, remote, desk.state))
+    options = asyncio.run(fetch_method_options(LIB, shown, desk.remote, desk.state))
+    method, substitute = options.choose(), options.find_substitute(rebaseable=True)
 
     assert (method, substitute is not None) == (used, bool(remark))
     assert remark in announce_method(pin(LIB, other_method=substitute), Language("en"))

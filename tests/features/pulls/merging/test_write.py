@@ -117,6 +117,17 @@ def test_merge_takes_the_method_of_the_policy_where_it_is_allowed(settings, rule
     assert write(desk)[0] == [("merge", {"sha": HEAD, "merge_method": method})]
 
 
+@pytest.mark.parametrize(
+    ("answers", "sent"),
+    [((False,), MERGE_CALL), ((None,), []), ((None, False), [])],
+    ids=["not rebaseable", "unknown", "known only at the last read"],
+)
+def test_merge_rebases_only_what_github_says_it_can_rebase(answers, sent):
+    desk = CannedDesk(pin(judged_base=TIP), answers={PULL: tuple(show_pull(rebaseable=each) for each in answers)})
+    desk.state.policy = Policy(merge=True, merge_methods=MergeMethods(MergeMethod.REBASE))
+    assert write(desk) == (sent, MergeStage.MERGED if sent else None)
+
+
 def test_draft_is_marked_ready_and_not_merged():
     sent, _ = write(CannedDesk(pin(ready_at=0), answers={PULL: show_pull(draft=True)}), {"is_draft": True})
     assert [name for name, _ in sent] == ["graphql"]

@@ -52,7 +52,7 @@ async def _fetch_conflicting_paths(
         is_stacked = not {commit.sha for commit in own.commits}.isdisjoint(commit.sha for commit in theirs.commits)
         if not is_stacked:
             return list_conflicting_paths(own.files, theirs.files)
-        method, _ = await fetch_merge_method(other.pull, remote, candidate.audience.state)
+        method = await fetch_merge_method(other.pull, remote, candidate.audience.state)
         # After a squash or a rebase, git does not know that the base has the shared commits.
         if method is not MergeMethod.MERGE:
             return list_conflicting_paths(own.files, theirs.files)

@@ -19,6 +19,7 @@ from bot.features.pulls.merging.guards.check_guard import (
     may_checks_appear,
 )
 from bot.features.pulls.merging.guards.pull_facts import FactGroup, MergeFacts, PullFacts
+from bot.features.pulls.merging.guards.rule_guard import find_rule_halt, find_rule_stop, find_rule_stop_in_advance
 from bot.features.pulls.merging.request.candidate import (
     WAIT,
     WAIT_FOR_GITHUB,
@@ -122,6 +123,7 @@ def _iter_rulings(facts: PullFacts, merge: MergeFacts, *, minds_related: bool) -
     yield Halt(facts.refusal) if facts.refusal else None
     yield _require(facts, FactGroup.REMOVED_COMMITS)
     yield facts.removed_commits  # No option overrides this.
+    yield None if facts.github_only else find_rule_stop(facts)
     if facts.shown.is_draft:
         # Whoever made it a draft again does not want it merged.
         yield Halt(MergeStage.DRAFT) if facts.pinned.ready_at else MarkReady()
@@ -340,6 +342,8 @@ def _iter_rulings_in_advance(facts: PullFacts, merge: MergeFacts, turn: Halt) ->
     if objection := judge_merge_state_in_advance(facts, merge):
         yield _require(facts, FactGroup.LAST_READ)  # GitHub's state may be from before a check passed.
         yield objection
+    if facts.awaited and not facts.github_only:
+        yield find_rule_stop_in_advance(facts) or find_rule_halt(facts)
     yield turn
     if facts.is_built_on_unseen_code:  # This wait comes after its turn, and so holds up no dependency.
         yield find_check_halt(facts, merge)
@@ -348,6 +352,7 @@ def _iter_rulings_in_advance(facts: PullFacts, merge: MergeFacts, turn: Halt) ->
 def _iter_last_rulings(facts: PullFacts, merge: MergeFacts) -> _Rulings:
     yield _require(facts, FactGroup.LAST_READ)
     yield judge_merge_state(facts, merge)
+    yield find_rule_halt(facts)
     yield WAIT if facts.has_base_moved else ReadyToMerge(facts.base_commit)
 
 

@@ -7,6 +7,7 @@ from functools import cached_property
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import FOREVER, Instant, IssueId, PinStage
 from bot.features.pulls.merging.checks.check_reports import PullChecks
+from bot.features.pulls.merging.remote.base_demands import BaseDemands
 from bot.features.pulls.merging.request.candidate import AnnouncedCommit, Halt
 from bot.state.feature_tables.landings import Landing
 from bot.state.feature_tables.merges import GitHubOnly, MergeRequest, MergeStage, PinnedPull
@@ -20,6 +21,7 @@ class FactGroup(Enum):
     OBSTACLES = auto()
     DROPPED_WORK = auto()
     RIGHTS = auto()
+    """Who may merge it, and what the rules of its base ask."""
     REMOVED_COMMITS = auto()
     LANDINGS = auto()
     MUTUAL_CONFLICTS = auto()
@@ -45,6 +47,8 @@ class PullState:
     is_draft: bool = False
     mergeable: bool | None = None
     """Whether it is free of conflicts, if that is known."""
+    rebaseable: bool | None = True
+    """Whether GitHub can rebase it, or ``None`` while GitHub is finding that out."""
     mergeable_state: str = "unknown"
     updated_at: Instant = Instant(0)
 
@@ -99,6 +103,7 @@ class PullFacts:
     """Why the requester could not merge it by hand, or ecos may not."""
     removed_commits: Halt | None = None
     """The stop for commits that a forced push has removed from its base, and that its merge would bring back."""
+    demands: BaseDemands = BaseDemands()
     github_only: GitHubOnly | None = None
     """Why a person must merge it on GitHub. While merging is off, they merge all that way, and it has no reason."""
     landings: tuple[tuple[IssueId, Landing], ...] = ()

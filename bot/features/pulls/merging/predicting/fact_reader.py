@@ -15,6 +15,7 @@ from bot.features.pulls.merging.observed.later_words import judge_unread_words
 from bot.features.pulls.merging.outside.guard import judge_user_tests
 from bot.features.pulls.merging.pins.pin_commit import fetch_package_changes
 from bot.features.pulls.merging.pins.pin_coverage import are_changes_covered
+from bot.features.pulls.merging.remote.base_demands import fetch_base_demands
 from bot.features.pulls.merging.remote.base_merge import merges_only_base
 from bot.features.pulls.merging.remote.remote_repository import (
     MergeablePull,
@@ -70,7 +71,8 @@ class FactReader:
         """Read ``pull`` once more if GitHub has not said whether it can be merged. The first read has it find out."""
         facts = self._merge.pulls[pull]
         remote = find_remote_repository(pull.repo, self._audience.state, self._reads)
-        if remote is None or not facts.shown.is_open or facts.shown.mergeable is not None:
+        is_unsure = facts.shown.mergeable is None or facts.demands.methods.is_undecided(facts.shown.rebaseable)
+        if remote is None or not facts.shown.is_open or not is_unsure:
             return
         remote_pull = await remote.fetch_pull(pull.number, again=True)
         if remote_pull and (remote_pull.head_commit, remote_pull.base_name) == (facts.shown.head, facts.shown.base):
@@ -100,7 +102,9 @@ class FactReader:
                 return replace(facts, dropped=tuple(dropped))
             case FactGroup.RIGHTS:
                 github_only = await _find_github_only(remote_pull, remote) if state.policy.merge else None
-                return replace(facts, refusal=await _find_refusal(candidate, remote), github_only=github_only)
+                refusal = await _find_refusal(candidate, remote)
+                demands = await fetch_base_demands(pinned.pull, remote_pull, remote, state)
+                return replace(facts, refusal=refusal, github_only=github_only, demands=demands)
             case FactGroup.REMOVED_COMMITS:
                 return replace(facts, removed_commits=await judge_removed_commits(pinned.head, pinned.base, remote))
             case FactGroup.LANDINGS:
@@ -141,6 +145,7 @@ def _convert_pull(remote_pull: MergeablePull) -> PullState:
         merge_commit=(remote_pull.merge_commit_sha or "") if remote_pull.merged_at else None,
         is_draft=bool(remote_pull.draft),
         mergeable=remote_pull.mergeable,
+        rebaseable=remote_pull.rebaseable,
         mergeable_state=remote_pull.mergeable_state,
         updated_at=to_instant(remote_pull.updated_at),
     )
@@ -205,8 +210,10 @@ async def _find_refusal(candidate: MergeCandidate, remote: RemoteRepository) -> 
     # While merging is off, the views show the order to people who merge by hand.
     if state.policy.merge and await remote.is_app_forbidden_to_merge():
         return MergeStage.FORBIDDEN
-    app = state.app
-    return await remote.find_push_refusal(requester, candidate.pinned.base, as_user=app is not None and app.as_user)
+    as_user = state.app is not None and state.app.as_user
+    if state.policy.merge and as_user and (await remote.fetch_merge_settings()).is_read_only:
+        return MergeStage.FORBIDDEN
+    return await remote.find_push_refusal(requester, candidate.pinned.base, as_user=as_user)
 
 
 async def _find_github_only(remote_pull: MergeablePull, remote: RemoteRepository) -> GitHubOnly | None:

@@ -16,7 +16,7 @@ from bot.features.pulls.merging.observed.dropped_work import list_dropped_issues
 from bot.features.pulls.merging.outside.announcing import add_outside_users
 from bot.features.pulls.merging.predicting.fact_reader import FactReader
 from bot.features.pulls.merging.predicting.listing import MergeListing, fetch_merge_listing
-from bot.features.pulls.merging.remote.merge_method import fetch_method_substitute
+from bot.features.pulls.merging.remote.merge_method import MethodOptions, fetch_method_options
 from bot.features.pulls.merging.remote.remote_repository import find_remote_repository
 from bot.features.pulls.merging.request.candidate import WAIT_FOR_GITHUB, Halt, MergeCandidate
 from bot.features.pulls.merging.request.check_waivers import Waivers, waive_checks
@@ -37,6 +37,7 @@ from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_sequence import MergeStep, compute_merge_sequence_around, is_pull
 from bot.record.snapshots import Actor
+from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.branch_inspections import get_change_reach
 from bot.state.feature_tables.branches import goes_into_side_branch
 from bot.state.feature_tables.landings import LANDINGS
@@ -45,6 +46,7 @@ from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, Method
 from bot.state.feature_tables.pull_tests import list_unmoved_pins
 from bot.state.feature_tables.repairs import is_open_same_repo_pull
 from bot.state.model import State
+from bot.state.repo_settings import find_chosen_merge_method
 
 
 def predict_from_state(
@@ -93,7 +95,7 @@ async def fetch_prediction(
     merge = replace(merge, request=replace(merge.request, by=requester or DASHBOARD_OPERATOR))
     reader = FactReader(merge, audience, reads)
     conflicting = {pull for pull, facts in merge.pulls.items() if facts.shown.mergeable is False}
-    other_methods: dict[IssueId, MethodSubstitute | None] = {}
+    methods: dict[IssueId, MethodOptions] = {}
 
     async def read_facts(pull: IssueId) -> None:
         for group in (FactGroup.PULL, FactGroup.DROPPED_WORK, FactGroup.LANDINGS):
@@ -106,8 +108,8 @@ async def fetch_prediction(
             await reader.read(pull, FactGroup.REMOVED_COMMITS)
             await reader.read(pull, FactGroup.MUTUAL_CONFLICTS)
         remote = find_remote_repository(pull.repo, audience.state, reads)
-        if is_shown and remote and pull in listing.pulls:
-            other_methods[pull] = await fetch_method_substitute(pull, remote, audience.state)
+        if is_shown and remote and pull in listing.pulls and _may_need_substitute(pull.repo, audience.state):
+            methods[pull] = await fetch_method_options(pull, listing.pulls[pull], remote, audience.state)
         with_history = is_thorough or (
             is_shown and (merge.request.without_ci or await _may_lack_a_run(pull, listing, audience, reads))
         )
@@ -129,6 +131,7 @@ async def fetch_prediction(
     unsure = [pull for pull in listing.pulls if merge.pulls[pull].shown.mergeable is None]
     halts = _list_halted_pulls(merge, audience.state, unsure)
     unawaited = {pull: find_unawaited_checks(merge.pulls[pull], merge) for pull in listing.pulls}
+    other_methods = {pull: _find_substitute(merge.pulls[pull], options) for pull, options in methods.items()}
     return MergePrediction(
         tuple(listing.pulls),
         listing.left_out,
@@ -138,6 +141,18 @@ async def fetch_prediction(
         unawaited=tuple((pull, checks) for pull, checks in unawaited.items() if checks),
         other_methods=tuple((pull, other) for pull in listing.pulls if (other := other_methods.get(pull))),
     )
+
+
+def _may_need_substitute(repo: RepoId, state: State) -> bool:
+    return bool(find_chosen_merge_method(state, repo) or find_configured_base(state, repo))
+
+
+def _find_substitute(facts: PullFacts, options: MethodOptions) -> MethodSubstitute | None:
+    shown = facts.shown
+    if shown.mergeable is False:  # Then it is not rebaseable either, and the list names the conflict.
+        return options.find_substitute(rebaseable=True)
+    may_get_commit = facts.pinned.pins or facts.pinned.may_update
+    return options.find_substitute(None if shown.rebaseable and may_get_commit else shown.rebaseable)
 
 
 async def _may_lack_a_run(pull: IssueId, listing: MergeListing, audience: Audience, reads: SharedReads) -> bool:

@@ -3,10 +3,14 @@
 https://docs.github.com/rest/repos/rules, https://docs.github.com/rest/branches/branch-protection
 """
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 from bot.github.objects import GitHubAccount, GitHubShape
 from bot.record.policy import MergeMethod
+
+
+class _CallerRights(GitHubShape):
+    push: bool = True
 
 
 class MergeSettings(GitHubShape):
@@ -16,6 +20,12 @@ class MergeSettings(GitHubShape):
     allow_merge_commit: bool = True
     allow_squash_merge: bool = True
     allow_rebase_merge: bool = True
+    permissions: _CallerRights | None = None
+    """The role of the token's owner. For an App, GitHub denies each right here."""
+
+    @property
+    def is_read_only(self) -> bool:
+        return self.permissions is not None and not self.permissions.push
 
 
 class _RequiredCheck(GitHubShape):
@@ -34,12 +44,20 @@ class PullRequirements(GitHubShape):
 
     required_approving_review_count: int = 0
     require_last_push_approval: bool = False
+    dismiss_stale_reviews_on_push: bool = False
+    dismiss_stale_reviews: bool = False
+    """The same in a branch protection rule."""
     required_status_checks: tuple[_RequiredCheck, ...] = ()
     allowed_merge_methods: tuple[str, ...] | None = None
 
     @property
     def needs_approval(self) -> bool:
         return self.required_approving_review_count > 0 or self.require_last_push_approval
+
+    @property
+    def is_voided_by_push(self) -> bool:
+        """Whether an approval counts only until the next push."""
+        return self.require_last_push_approval or self.dismiss_stale_reviews_on_push or self.dismiss_stale_reviews
 
 
 class BranchRule(GitHubShape):
@@ -84,7 +102,11 @@ class BranchProtection(GitHubShape):
         return rules
 
 
-def list_merge_methods(settings: MergeSettings, rules: Iterable[BranchRule]) -> list[MergeMethod]:
+def requires_signatures(rules: Iterable[BranchRule]) -> bool:
+    return any(rule.type == "required_signatures" for rule in rules)
+
+
+def list_merge_methods(settings: MergeSettings, rules: Sequence[BranchRule]) -> list[MergeMethod]:
     """List the methods that the repository and all ``rules`` allow, the one that ecos prefers first."""
     switches = {
         MergeMethod.MERGE: settings.allow_merge_commit,
@@ -92,6 +114,8 @@ def list_merge_methods(settings: MergeSettings, rules: Iterable[BranchRule]) -> 
         MergeMethod.REBASE: settings.allow_rebase_merge,
     }
     allowed = {method for method, is_on in switches.items() if is_on}
+    if requires_signatures(rules):  # GitHub signs its merge commits and squashes, but no rebased commit.
+        allowed.discard(MergeMethod.REBASE)
     for rule in rules:
         if rule.type == "required_linear_history":
             allowed.discard(MergeMethod.MERGE)

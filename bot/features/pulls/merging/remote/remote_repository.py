@@ -13,7 +13,6 @@ from bot.features.pulls.merging.remote.branch_rules import (
     BranchRule,
     MergeSettings,
     RequiredContexts,
-    list_merge_methods,
 )
 from bot.github import changes, listing, reader
 from bot.github.app_permissions import fetch_unwritable
@@ -23,7 +22,6 @@ from bot.github.objects import GitHubAccount, GitHubShape, Pull, to_instant
 from bot.github.port import Call
 from bot.github.pulls import Send
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
-from bot.record.policy import MergeMethod
 from bot.record.snapshots import Actor
 from bot.state.base_branches import is_base_or_default, is_side_branch
 from bot.state.feature_tables.merges import MergeStage
@@ -41,6 +39,8 @@ class MergeablePull(Pull):
     node_id: str = ""
     mergeable: bool | None = None
     """``None`` while GitHub is still computing it."""
+    rebaseable: bool | None = True
+    """``None`` while GitHub is still computing it. An answer without this optional field has no objection."""
     mergeable_state: str = "unknown"
     merge_commit_sha: str | None = None
 
@@ -355,16 +355,13 @@ class RemoteRepository:
             event.event in _BRANCH_REPLACING_EVENTS and to_instant(event.created_at) >= since for event in events
         )
 
-    async def choose_merge_method(self, base: str, *preferred: MergeMethod | None) -> MergeMethod:
-        """Return the first of the ``preferred`` methods that ``base`` allows, or else the first allowed one."""
+    async def fetch_method_limits(self, base: str) -> tuple[MergeSettings, list[BranchRule]]:
+        """Fetch the settings and the rules that say with which methods a pull request may be merged into ``base``."""
         # The ETag of a repository does not cover its merge methods, so no cached answer may count.
         call = dataclasses.replace(reader.build_repository_call(self.installation, self.name), etag=_UNMATCHED_ETAG)
         settings = reader.parse_answer(await self.send(call), MergeSettings, "a repository")
         # A branch that only a ruleset covers may not be shown as protected.
-        rules = await self.fetch_rules_if_protected(base) or await self._fetch_ruleset_rules(base)
-        # If it allows none, GitHub refuses the merge.
-        methods = list_merge_methods(settings, rules) or [*MergeMethod]
-        return next((method for method in preferred if method in methods), None) or methods[0]
+        return settings, await self.fetch_rules_if_protected(base) or await self._fetch_ruleset_rules(base)
 
 
 def find_remote_repository(repo: RepoId, state: State, send: Send) -> RemoteRepository | None:

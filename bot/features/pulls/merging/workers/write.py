@@ -17,7 +17,7 @@ from bot.features.pulls.merging.guards.stored_facts import collect_pull_facts, c
 from bot.features.pulls.merging.predicting.fact_reader import FactReader
 from bot.features.pulls.merging.predicting.reading_ahead import read_ahead_for_judging
 from bot.features.pulls.merging.remote.merge_method import fetch_merge_method
-from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
+from bot.features.pulls.merging.remote.remote_repository import MergeablePull, RemoteRepository
 from bot.features.pulls.merging.remote.sending import (
     NOTHING_SENT,
     finish_with,
@@ -49,11 +49,13 @@ from bot.record.action import Action
 from bot.record.kind import kind
 from bot.record.payload import Done
 from bot.record.policy import MergeMethod
+from bot.state.feature_tables.branches import find_base
 from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeNote, MergeStage
 from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
 from bot.state.pending import PendingAction
+from bot.text.issue_commits import disarm_closing_words
 from bot.work.closing import IssueClosingOutcome, determine_how_pull_closes_issues
 
 MAX_PAUSE_BEFORE_WRITE = Duration(60_000)
@@ -185,7 +187,7 @@ async def _prepare_step(
 ) -> Callable[[WriteTask], Awaitable[WriteResult]] | None:
     """Return the function that merges the pull request, marks it as ready or updates its branch.
 
-    Return ``None`` if the pull request is gone. Raises Outage.
+    Return ``None`` if the pull request is gone, or has no method now. Raises Outage.
     """
     pinned = candidate.pinned
     number = action.item.number
@@ -198,27 +200,45 @@ async def _prepare_step(
         path = f"{build_repository_path(remote.name)}/pulls/{number}/update-branch"
         update = Call(remote.installation, "PUT", path, body={"expected_head_sha": pinned.head})
         return partial(send_branch_update, call=update)
-    method, _ = await fetch_merge_method(action.item, remote, candidate.audience.state)
-    body = {"sha": pinned.head, "merge_method": method.value}
-    if method is MergeMethod.SQUASH:  # By default, GitHub takes the messages of the commits.
-        body["commit_title"] = f"{remote_pull.title} (#{number})"
-        body["commit_message"] = _build_squash_message(action.item, candidate.audience)
+    method = await fetch_merge_method(action.item, remote, candidate.audience.state)
+    if method is None:
+        return None
+    texts = _build_commit_texts(action.item, remote_pull, method, candidate.audience)
+    body = {"sha": pinned.head, "merge_method": method.value, **texts}
     path = f"{build_repository_path(remote.name)}/pulls/{number}/merge"
     return partial(send_merge, call=Call(remote.installation, "PUT", path, body=body))
 
 
-def _build_squash_message(pull: IssueId, audience: Audience) -> str:
-    """Return the message of a squash commit, which only names the issues that ``pull`` closes.
+def _build_commit_texts(pull: IssueId, shown: MergeablePull, method: MergeMethod, audience: Audience) -> dict[str, str]:
+    """Return the title and message that replace GitHub's own in the commit of a merge.
 
-    The description is not used, since it would put an agent's words into the history.
+    GitHub obeys a closing keyword whenever its commit reaches the default branch. From another branch that may be
+    long after the work was reverted, so such a commit gets none.
     """
+    is_final = shown.is_for_default_branch
+    title = shown.title if is_final else disarm_closing_words(shown.title)
+    numbered_title = f"{title} (#{pull.number})"
+    if method is MergeMethod.SQUASH:
+        # GitHub would take the commits' messages, or the description with an agent's words.
+        keyword = "Closes" if is_final else "Refs"
+        lines = (f"{keyword} #{issue.number}" for issue in _list_finished_issues(pull, audience))
+        return {"commit_title": numbered_title, "commit_message": "\n".join(lines)}
+    if method is MergeMethod.REBASE or is_final:
+        return {}
+    # A repository's settings may put the title into either part, and the description into the message.
+    return {"commit_message": title} | ({} if title == shown.title else {"commit_title": numbered_title})
+
+
+def _list_finished_issues(pull: IssueId, audience: Audience) -> list[IssueId]:
+    """List the issues of its own repository that the squash commit of ``pull`` names."""
     members = list_pull_members(pull, audience.state)
-    issues = sorted(
+    is_for_other_base = bool(find_base(pull, audience.state))
+    return sorted(
         issue
         for issue, closer in determine_how_pull_closes_issues(pull, audience.work).items()
-        if closer is IssueClosingOutcome.GITHUB or (closer.closes_issue and issue in members)
+        if closer is IssueClosingOutcome.GITHUB or (closer.closes_issue and (is_for_other_base or issue in members))
+        if issue.repo == pull.repo
     )
-    return "\n".join(f"Closes #{issue.number}" for issue in issues if issue.repo == pull.repo)
 
 
 def _record_outcome(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
