@@ -48,6 +48,7 @@ from bot.findings.finding import HeadTestOutlook
 from bot.findings.kinds import FindingKind, Verdict
 from bot.findings.of_commits import _KNOWN_OUTCOMES
 from bot.findings.remark import ModelStatement
+from bot.orchestrator.say.reverts import RevertState
 from bot.orchestrator.say.unresolved import UnresolvedCause
 from bot.record.clients import NOT_STARTED_ENDINGS, PROFILE_FAULTS, AgentAttemptEnding
 from bot.record.draft import BibliographyCheckOutcome, CrewFault, DraftAuthorKind, DraftPurpose, RepeatPeriod
@@ -140,6 +141,7 @@ WALKS: dict[str, Iterable[str]] = {
     "features/oversight/awareness/next_step:flaw:doubt": ("", *REPAIRABLE_DOUBTS),
     "features/oversight/awareness/next_step:step:kind": StepKind,
     "features/oversight/awareness/stage:label:condition": PlanCondition,
+    "features/oversight/awareness/stage:revert_label:state": RevertState,
     "features/oversight/preflight/in_proposal:base_test:outcome": _BASE_TESTS,
     "features/oversight/preflight/in_proposal:finding:problem": without(Problem, Problem.NO_BASE, *_GITHUB_PROBLEMS),
     "features/oversight/review:plan_wait:state": ("", *_DEPENDENCY_STATES),
@@ -231,6 +233,7 @@ WALKS: dict[str, Iterable[str]] = {
     "orchestrator/say:native:relation": MIRRORED_RELATIONS,
     "orchestrator/say:not_run:why": LateCommandSkipReason,
     "orchestrator/say:place:comment": ("", "comment", "review", "review comment"),
+    "orchestrator/say:revert_notice:state": RevertState,
     "orchestrator/say:state:value": ItemState,
     "orchestrator/say:unmirrored:end": MIRROR_FAILURES,
     "orchestrator/say:verb:relation": Relation,
