@@ -98,7 +98,7 @@ class _Repository(GitHubShape, rename="camel"):
 
 def build_merge_histories_call(repositories: Sequence[RepoName]) -> Call:
     """Build the request for a client with a user's token."""
-    variables = {}
+    variables: dict[str, str] = {}
     fields = []
     for index, repository in enumerate(repositories):
         variables |= {f"owner{index}": repository.owner, f"name{index}": repository.name}
