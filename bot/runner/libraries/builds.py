@@ -82,9 +82,7 @@ class SiblingBuilder:
         request = LinkRequest(tree, self.surroundings.files, list_root_commands(setup), stand_ins)
         builds = toolchain.plan_link(request).builds
         preparation = _list_preparation(toolchain, setup)
-        variables = list_command_conditions(profile, job.environment, self.base.repository)
-        # A build that had the secret variables may contain them.
-        machine = (profile.name, variables, job.withheld_variables, profile.wrapper, profile.bubblewrap)
+        conditions = list_build_conditions(job, self.base)
         planned: dict[str, _PlannedBuild] = {}
 
         def plan(package: str, users: tuple[str, ...]) -> _PlannedBuild:
@@ -95,7 +93,7 @@ class SiblingBuilder:
                 # In a circle of dependencies, one package is built against the pinned version of its user.
                 needs = [plan(name, (*users, package)) for name in build.needs if name not in users]
                 inputs = (package, sibling.commit, build.files, [need.kept.key for need in needs])
-                kept = KeptBuild.locate(self._clone_folder, (inputs, preparation, command, machine))
+                kept = KeptBuild.locate(self._clone_folder, (inputs, preparation, command, conditions))
                 planned[package] = _PlannedBuild(package, sibling, build.files, preparation, command, needs, kept)
             return planned[package]
 
@@ -149,8 +147,8 @@ class SiblingBuilder:
             # An agent may write into the folder of its issue.
             scratch = self._clone_folder / "build-scratch"
             job = replace(job, workspace=tree, folder=scratch, siblings=checkout.folder.list_copies())
-            local_files = replace(base.local_files, given=())  # They are the program's, and the library is built.
-            job = await prepare_checkout(PlainCheckout(checkout.tree, tree), job, surroundings, local_files)
+            # A local file may name the index. Without it, the build would take a stranger's package of the same name.
+            job = await prepare_checkout(PlainCheckout(checkout.tree, tree), job, surroundings, base.local_files)
             checkout.write_files({path: text.encode() for path, text in build.files.items()} | {**needed})
             for command in build.preparation:
                 # It may fail for lack of a file that only the work has, and the build may not need it.
@@ -161,6 +159,13 @@ class SiblingBuilder:
         label = job.format_for_people(build.command)
         failure = failure or SetUpFailure(build.command, label, "the set-up command has built no archive")
         raise BuildFailed(replace(failure, is_link=True, has_stand_ins=True))
+
+
+def list_build_conditions(job: LaunchJob, base: BaseCommit) -> tuple[object, ...]:
+    """Return what a kept build must share with ``job``. It may contain the secret variables and files that it had."""
+    profile = job.profile
+    variables = list_command_conditions(profile, job.environment, base.repository)
+    return profile.name, variables, base.local_files.digest, profile.wrapper, profile.bubblewrap
 
 
 def _list_preparation(toolchain: Toolchain, setup: Iterable[ProjectCommand]) -> list[ProjectCommand]:

@@ -1,12 +1,15 @@
 """What every checkout gets before its set-up, and in which order."""
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 import pytest
 
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.local_files import FileContent, LocalFile, LocalFiles, UnplacedFile
+from bot.runner.github.remote import RemoteRepository
+from bot.runner.libraries.builds import list_build_conditions
 from bot.runner.libraries.checkout import prepare_checkout
 from bot.runner.libraries.private import GitDependencies
 from bot.runner.libraries.surroundings import Surroundings
@@ -65,3 +68,19 @@ async def test_local_file_that_cannot_be_placed_ends_the_set_up_before_any_build
     job = await prepare(checkout, tmp_path)
 
     assert (job.local_files_failure.local_file, "build" in checkout.steps) == (".env", False)
+
+
+async def test_kept_build_is_not_shared_between_runs_with_other_local_files_or_variables(tmp_path):
+    choices = [
+        LocalFiles(),
+        LocalFiles((LocalFile(".env", tmp_path, FileContent(b"KEY=one")),)),
+        LocalFiles((LocalFile(".env", tmp_path, FileContent(b"KEY=two")),)),
+        LocalFiles(withheld=(".env",)),
+        LocalFiles(withheld_variables=("DB_PASSWORD",)),
+    ]
+    job = await prepare(RecordingCheckout(), tmp_path)
+    base = BaseCommit("acme/api", RemoteRepository(7, "", "main"), "main", "c0ffee")
+
+    conditions = {repr(list_build_conditions(job, replace(base, local_files=files))) for files in choices}
+
+    assert len(conditions) == len(choices)

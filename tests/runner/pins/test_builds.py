@@ -10,7 +10,7 @@ from dataclasses import replace
 import pytest
 
 from bot.runner.agents.profiles import RepositorySteps
-from bot.runner.git.local_files import LocalFiles
+from bot.runner.git.local_files import FileContent, LocalFile, LocalFiles
 from bot.runner.git.served import ServedCopy
 from bot.runner.libraries import kept_builds
 from bot.runner.libraries.builds import BuildFailed, _read_archive
@@ -103,6 +103,24 @@ async def test_build_that_had_a_secret_variable_is_not_reused_for_anothers_commi
     run = await bench.tester.run(replace(bench.target, base=base), await bench.gather())
 
     assert (run.has_passed, len(bench.list_builds())) == (True, 2)
+
+
+async def test_build_uses_the_index_that_only_a_local_file_names_and_no_strangers_package(bench):
+    await seed_python_pair(bench)
+    backend = (bench.folder / "numbers/backend.py").read_text()
+    manifest = format_library_manifest("1.1.0").replace("requires = []", 'requires = ["acme-tool"]')
+    backend = "import acme_tool\n" + backend.replace("print('numbers'", "print(acme_tool.VERSION")
+    await bench.commit("numbers", {"pyproject.toml": manifest, "backend.py": backend})
+    bench.kit.release_package("acme-tool", "6.6.6")
+    bench.configure(setup=place_in_root(("uv", "sync", "--frozen")))
+    with UvKit(bench.folder / "private") as private:
+        private.release_package("acme-tool", "1.0.0")
+        content = FileContent(f'[[index]]\nurl = "{private.index_url}"\n'.encode())
+        base = replace(bench.target.base, local_files=LocalFiles((LocalFile("uv.toml", bench.folder, content),)))
+
+        run = await bench.tester.run(replace(bench.target, base=base), await bench.gather())
+
+    assert (run.has_passed, bench.list_builds()) == (True, ["1.0.0"])
 
 
 @pytest.mark.parametrize("bench", PYTHON_KITS, indirect=True)
