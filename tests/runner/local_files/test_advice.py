@@ -25,7 +25,7 @@ FAILED = BaseTest(
     outcome="failed",
     can_be_compared=True,
     unlisted_env_files=(".env", "my app/#1/.env"),
-    profiles_file="/home/ada/profiles.yml",
+    profiles_file="/srv/ecos/profiles.yml",
 )
 
 
@@ -82,7 +82,7 @@ def test_sentence_has_the_same_keys_in_one_line_and_github_gets_no_path(language
 
     assert {"kilo": yaml.safe_load(line)} == yaml.safe_load("\n".join(format_base_test(FAILED)[2:]))
     assert "`local_files`" in comment
-    assert "/home/ada" not in comment
+    assert "/srv/ecos" not in comment
 
 
 @pytest.mark.slow
