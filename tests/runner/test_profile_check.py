@@ -29,9 +29,9 @@ REPORT = """echo '{"type": "result", "total_cost_usd": 0.25}'"""
         (f"{WRITE}; {REPORT}", "ok ok ok ok", "$0.25"),
         ("""echo '{"type": "result", "permission_denials": [{"tool_name": "Write"}]}'""", "ok ok failed", "`Write`"),
         ("echo Bad Gateway", "ok failed", "Bad Gateway"),
-        pytest.param(WRITE, "ok ok ok warning", "limit its minutes", marks=long),
+        pytest.param(WRITE, "ok ok ok ok", "only limits in minutes", marks=long),
         pytest.param(REPORT, "ok ok failed ok", "can call tools", marks=long),
-        pytest.param(f"{WRITE}; exit 3", "ok failed ok warning", "code 3", marks=long),
+        pytest.param(f"{WRITE}; exit 3", "ok failed ok ok", "code 3", marks=long),
         pytest.param("echo Not logged in >&2; exit 1", "ok failed", "Sign it in", marks=long),
     ],
 )
@@ -40,6 +40,12 @@ async def test_profile_check_gives_verdicts_for_program_model_tools_and_cost(tmp
     findings = await check_agent(profile, {"PATH": os.environ["PATH"]}, tmp_path)
     assert [finding.verdict for finding in findings] == verdicts.split()
     assert words in str(findings)
+
+
+async def test_profile_check_warns_if_an_agent_with_a_limit_in_dollars_reports_no_cost(tmp_path):
+    profile = AgentLaunchProfile("a", ("sh", "-c", WRITE), limits={"dollars": 2})
+    *_, cost = await check_agent(profile, {"PATH": os.environ["PATH"]}, tmp_path)
+    assert (cost.verdict, "limit its minutes" in cost.detail) == ("warning", True)
 
 
 @pytest.mark.parametrize("work", ["true", WRITE])
@@ -63,7 +69,7 @@ async def test_agent_script_of_the_manual_passes_the_profile_check(tmp_path):
 
     findings = await check_agent(profile, {"PATH": os.environ["PATH"]}, tmp_path)
 
-    assert [finding.verdict for finding in findings] == ["ok", "ok", "ok", "warning"]
+    assert [finding.verdict for finding in findings] == ["ok", "ok", "ok", "ok"]
 
 
 async def test_profile_check_reports_only_the_missing_program_if_the_agent_is_not_installed(tmp_path):

@@ -100,7 +100,7 @@ async def check_agent(
     else:
         detail = f"it answered, but then {outcome.ended.detail}"
         diagnoses.append(ProfileDiagnosis("model", "failed", detail, last_lines))
-    return [*diagnoses, _check_tool_use(job, last_lines), _check_cost_reporting(progress.dollars)]
+    return [*diagnoses, _check_tool_use(job, last_lines), _check_cost_reporting(progress.dollars, profile)]
 
 
 def _check_tool_use(job: launch.LaunchJob, last_lines: tuple[str, ...]) -> ProfileDiagnosis:
@@ -110,11 +110,12 @@ def _check_tool_use(job: launch.LaunchJob, last_lines: tuple[str, ...]) -> Profi
     return ProfileDiagnosis("tools", "failed", detail, last_lines)
 
 
-def _check_cost_reporting(dollars: float | None) -> ProfileDiagnosis:
+def _check_cost_reporting(dollars: float | None, profile: AgentLaunchProfile) -> ProfileDiagnosis:
     if dollars:
         return ProfileDiagnosis("cost", "ok", f"the agent reported ${dollars:.4f}")
-    detail = "the agent reported none, so limit its minutes, not its dollars"
-    return ProfileDiagnosis("cost", "warning", detail)
+    if "dollars" in profile.limits:
+        return ProfileDiagnosis("cost", "warning", "the agent reported none, so limit its minutes, not its dollars")
+    return ProfileDiagnosis("cost", "ok", "the agent reported none, so only limits in minutes apply")
 
 
 async def check_push_access(

@@ -223,8 +223,8 @@ async def test_agent_check_passes_for_correctly_configured_real_agent(machine, g
 
     findings = await check_profile(machine, gateway, machine.parts.profile)
 
-    cost = "ok" if agent in ("kilo", "opencode", "opencode2") else "warning"
-    assert [finding.verdict for finding in findings] == ["ok", "ok", "ok", cost], findings
+    assert [finding.verdict for finding in findings] == ["ok", "ok", "ok", "ok"], findings
+    assert ("reported $" in findings[-1].detail) == (agent in ("kilo", "opencode", "opencode2"))
 
 
 @pytest.mark.long
