@@ -22,13 +22,16 @@ def describe_failure(error: Exception, activity: str) -> str:
 
 
 def _locate_error(error: Exception) -> str:
-    """Return the module and line that raised ``error``. For a failed ``table[key]``, that is where it was written."""
+    """Return the last module and line of ecos that ``error`` has passed, or else those that raised it.
+
+    For a failed ``table[key]``, that is where it was written.
+    """
     places = [
-        f"{frame.f_globals['__name__']}:{line}"
+        f"{frame.f_globals.get('__name__', 'template')}:{line}"
         for frame, line in walk_tb(error.__traceback__)
         if frame.f_code.co_name != "__getitem__"
     ]
-    return places[-1]
+    return next((place for place in reversed(places) if place.startswith("bot.")), places[-1])
 
 
 def park_failed_work(
