@@ -86,6 +86,8 @@ class PublishRules:
     """Where local files are put. No new file there is published, whatever is ``allowed``."""
     local_contents: Sequence[bytes] = field(default=(), repr=False)
     """The contents of the local files. They are not published under another name either."""
+    large_files: Sequence[str] = ()
+    """The files that may be as large as GitHub allows. They are otherwise checked as usual."""
 
     def is_local(self, path: str) -> bool:
         return any(path.casefold() == local.casefold() for local in self.local_paths)
@@ -152,6 +154,11 @@ async def excuse_restored_content(
     ``diffs_by_commit`` is as for :func:`check_changes`, and also has the commits from before that work.
     """
     new_problems = await check_changes(git, diffs_by_commit, {}, rules)
+    # A file that is too large was not read, so its size may hide a secret.
+    if large_files := [path for path in problems.keys() - new_problems if problems[path] is PathProblem.TOO_LARGE]:
+        parent, diff = next(iter(diffs_by_commit.items()))
+        large_diff = {path: diff[path] for path in large_files}
+        problems = await check_changes(git, {parent: large_diff}, problems, replace(rules, large_files=large_files))
     return {path: why for path, why in problems.items() if why not in _RESTORABLE_PROBLEMS or path in new_problems}
 
 
@@ -211,7 +218,7 @@ def _check_name_and_size(
     """Return the problem that a file's size or a new file's name shows, or ``None`` if there is none."""
     path = versions[0].path
     was_large = any(sizes.get(change.old_id, 0) > MAX_FILE_BYTES for change in versions)
-    limit = 2 * MAX_FILE_BYTES if was_large or rules.is_allowed(path) else MAX_FILE_BYTES
+    limit = 2 * MAX_FILE_BYTES if was_large or path in rules.large_files or rules.is_allowed(path) else MAX_FILE_BYTES
     if sizes[versions[0].new_id] > limit:
         return PathProblem.TOO_LARGE
     if not all(change.is_new for change in versions):

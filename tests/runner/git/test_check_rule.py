@@ -86,6 +86,26 @@ async def test_revert_may_bring_back_conflict_markers_but_no_secret(path, before
 
 @pytest.mark.anyio
 @pytest.mark.parametrize(
+    ("path", "text", "problem"),
+    [
+        ("dump.sql", "one", None),
+        ("dump.sql", MARKERS, None),
+        ("dump.sql", UNKNOWN_TOKEN, PathProblem.SECRET),
+        (".env", "one", PathProblem.PRIVATE_FILE),
+    ],
+)
+async def test_revert_may_bring_back_a_large_file_but_no_secret_in_it(monkeypatch, path, text, problem):
+    monkeypatch.setattr(check, "MAX_FILE_BYTES", 200)
+    files = {path: text.ljust(300)}
+    problems = await find_problems(files, {})
+    git, diffs = make_git_and_diffs(files, {}, files)
+
+    assert problems == {path: PathProblem.TOO_LARGE}
+    assert (await check.excuse_restored_content(git, problems, diffs, RULES)).get(path) is problem
+
+
+@pytest.mark.anyio
+@pytest.mark.parametrize(
     ("path", "before", "after", "problem"),
     [
         ("a.py", "one", "two", None),
