@@ -143,6 +143,7 @@ def word_finding(finding: Finding, language: Language) -> WordedFinding:
         lacks_local_files=commit is not None and bool(commit.comparison.withheld_files),
         programs=finding.missing_programs,
         holds_up_merge=finding.holds_up_merge,
+        is_revert=any(change.reason is UnpublishedReason.NOT_REVERTED for change in finding.unpublished),
     )
     details = [*_word_own_evidence(finding, language), *_word_proof(finding.kind, check, review, language)]
     is_unexplained = check and check.outcome is EarlierTestsOutcome.FAIL and not check.agent_reason
