@@ -11,6 +11,7 @@ from bot.runner.git.rebasing import apply_and_commit, read_object_ids
 from bot.runner.git.record import FileConflict, WorkspaceRecord
 from bot.runner.git.tree import WorkingTree
 from bot.runner.git.tree_entries import TreeEntry, read_entries
+from bot.runner.git.union_files import resolve_union_conflicts
 from bot.text.issue_commits import DROP_TRAILER, BranchCommit, list_commits_in_effect
 
 
@@ -103,7 +104,8 @@ async def list_unreverted_paths(git: Git, changes: Sequence[MergedChange], commi
 
 async def _apply_undo_commit(tree: WorkingTree, head: str, undo: str) -> tuple[str, dict[str, FileConflict]]:
     async with tree.disable_merge_drivers():
-        return await apply_and_commit(tree, head, "cherry-pick", "--no-commit", undo)
+        commit, conflicts = await apply_and_commit(tree, head, "cherry-pick", "--no-commit", undo)
+    return await resolve_union_conflicts(tree, commit, conflicts)
 
 
 async def _build_undo_commit(tree: WorkingTree, with_work: str, without_work: str) -> str:

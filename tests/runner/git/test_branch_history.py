@@ -70,6 +70,17 @@ async def test_revert_takes_out_all_commits_of_its_issue_and_keeps_the_base_and_
     assert history.read(reverted) == {"a.txt": "two", "all.txt": "3", "base.txt": "new", "other.txt": "2"}
 
 
+async def test_revert_takes_its_line_out_of_a_union_file_and_keeps_the_next(history):
+    base = history.commit({".gitattributes": "log.txt merge=union\n", "log.txt": "rye\n"})
+    history.commit({"log.txt": "spelt\nrye\n"}, "Ecos-Issue: 1")
+    history.commit({"log.txt": "oat\nspelt\nrye\n"}, "Ecos-Issue: 2")
+    head = history.commit({"log.txt": "millet\noat\nspelt\nrye\n"}, "Ecos-Issue: 1")
+
+    reverted = await (await history.fetch(head, base)).remove_issue(head, 1)
+
+    assert run_git_command(history.clone.path, "show", f"{reverted}:log.txt").split() == ["oat", "rye"]
+
+
 async def test_earlier_tests_are_those_of_both_sides_of_a_conflict_and_of_the_newest_base(history):
     base = history.commit({"a.txt": "theirs"})
     history.git("checkout", "--detach", "HEAD^")

@@ -40,7 +40,7 @@ def read_reverted_file(repository, path):
 @pytest.mark.parametrize(
     ("attribute", "later"),
     [
-        ("merge=union", "oat\nspelt\nrye\n1\n2\n"),
+        ("merge=union", "spelt and oat\nrye\n1\n2\n"),
         ("binary", "spelt\nrye\n1\n2\noat\n"),
         pytest.param("merge=binary", "spelt\nrye\n1\n2\noat\n", marks=pytest.mark.long),
         pytest.param("merge=ours", "oat\nspelt\nrye\n1\n2\n", marks=pytest.mark.long),
@@ -57,12 +57,35 @@ async def test_merge_driver_hides_no_conflict(tmp_path, attribute, later):
         assert "conflicts with later changes in the log.md" in await read_refusal(repository)
 
 
+async def test_entry_of_a_union_file_goes_and_the_next_one_stays(tmp_path):
+    async with open_repository(tmp_path) as repository:
+        await repository.plan.push("api", {".gitattributes": "log.md merge=union\n", "log.md": "rye\n"})
+        await repository.merge(await repository.open_pull("work", {"log.md": "spelt\nrye\n"}))
+        await repository.plan.push("api", {"log.md": "oat\nspelt\nrye\n"})
+
+        await repository.revert(WORK)
+
+        assert read_reverted_file(repository, "log.md").split() == ["oat", "rye"]
+
+
 async def test_merge_of_the_base_brings_no_reverted_line_back_into_a_union_file(tmp_path):
     async with open_repository(tmp_path) as repository:
         await repository.plan.push("api", {".gitattributes": "log.md merge=union\n", "log.md": "rye\n"})
         await repository.merge(await repository.open_pull("work", {"log.md": "spelt\nrye\n", "spelt.md": "1\n"}))
         await repository.revert(WORK)
         await repository.plan.push("api", {"log.md": "oat\nspelt\nrye\n"})
+        await repository.plan.skip_minutes(3)
+
+        assert await repository.run_reverts() == ["pull-request"]
+        assert read_reverted_file(repository, "log.md").split() == ["oat", "rye"]
+
+
+async def test_agent_gets_the_conflict_of_a_union_file_with_the_base(tmp_path):
+    async with open_repository(tmp_path) as repository:
+        await repository.plan.push("api", {".gitattributes": "log.md merge=union\n", "log.md": "rye\n"})
+        await repository.merge(await repository.open_pull("work", {"log.md": "spelt\nrye\n", "spelt.md": "1\n"}))
+        await repository.revert(WORK)
+        await repository.plan.push("api", {"log.md": "spelt and oat\nrye\n"})
         await repository.plan.skip_minutes(3)
         await read_refusal(repository)
 
@@ -128,6 +151,7 @@ async def test_file_for_credentials_stays_out_and_the_review_of_the_repair_names
 
         review = " ".join((await repository.plan.run_command("plan", REVERT_PLAN)).split())
         assert "Not taken back by this revert: `.env`" in review
+        assert ("The revert is incomplete." in review, "The agent made changes" in review) == (True, False)
 
 
 async def test_file_that_git_would_convert_is_named_and_not_called_reverted(tmp_path, monkeypatch):
