@@ -22,7 +22,7 @@ class RevertIssue:
 
 REVERT_ISSUES = FeatureTable("revert-issues", IssueId, RevertIssue, whole=True)
 RESTORED_ISSUES = FeatureTable("restored-issues", IssueId, Instant)
-"""When the reverted work of each issue has last come back."""
+"""When the reverted work of each closed issue has last come back. ``features/agents/runs/drops`` writes it."""
 
 
 def find_revert_task(issue: IssueId, state: State) -> RevertTask | None:

@@ -11,7 +11,7 @@ from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.record.reverts import RevertTask
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.reverts import RESTORED_ISSUES, REVERT_ISSUES
+from bot.state.feature_tables.reverts import REVERT_ISSUES
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -182,13 +182,6 @@ class RevertReversed(Fact):
     item: IssueId
 
 
-@kind("reverted-work-restored")
-class RevertedWorkRestored(Fact):
-    """The reverted work of the issue ``item`` is back."""
-
-    item: IssueId
-
-
 def _fold_plan_changed(branch: State, fact: RevertPlanChanged, index: Index, now: Instant) -> None:
     REVERT_PLANS.put(branch, fact.item, fact.plan, index)
 
@@ -206,15 +199,10 @@ def _fold_reversed(branch: State, fact: RevertReversed, index: Index, now: Insta
         REVERT_ISSUES.put(branch, fact.item, replace(row, is_merged=False), index)
 
 
-def _fold_restored(branch: State, fact: RevertedWorkRestored, index: Index, now: Instant) -> None:
-    RESTORED_ISSUES.put(branch, fact.item, now, index)
-
-
 FOLDS = (
     FactFold(RevertPlanChanged, _fold_plan_changed),
     FactFold(RevertMerged, _fold_merged),
     FactFold(RevertReversed, _fold_reversed),
-    FactFold(RevertedWorkRestored, _fold_restored),
 )
 LOG_DESCRIPTIONS = (
     LogDescription(RevertConfirmed, lambda call, log: f"{call.by.login} asked to revert {log.format_item(call.item)}"),
@@ -230,5 +218,4 @@ LOG_DESCRIPTIONS = (
         RevertReversalSeen, lambda news, log: f"{log.format_item(news.by)} has reverted {log.format_item(news.item)}"
     ),
     LogDescription(RevertReversed, lambda fact, log: f"the revert {log.format_item(fact.item)} is taken back"),
-    LogDescription(RevertedWorkRestored, lambda fact, log: f"the work of {log.format_item(fact.item)} is back"),
 )

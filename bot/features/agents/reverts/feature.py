@@ -3,13 +3,13 @@
 from bot.features.agents.reverts import commands, facts, opening, rules, texts
 from bot.features.agents.reverts.watcher import RevertWatcher
 from bot.orchestrator.feature import Feature
-from bot.state.feature_tables.reverts import RESTORED_ISSUES, REVERT_ISSUES
+from bot.state.feature_tables.reverts import REVERT_ISSUES
 
 REVERTING = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
     folds=facts.FOLDS,
-    tables=(facts.REVERT_PLANS, REVERT_ISSUES, RESTORED_ISSUES),
+    tables=(facts.REVERT_PLANS, REVERT_ISSUES),
     message_renderers=texts.MESSAGE_RENDERERS,
     log_descriptions=facts.LOG_DESCRIPTIONS,
     write_kinds=(opening.WRITE,),

@@ -9,7 +9,6 @@ from bot.features.agents.reverts.facts import (
     REVERT_PLANS,
     RevertAdvanced,
     RevertConfirmed,
-    RevertedWorkRestored,
     RevertList,
     RevertMerged,
     RevertMergeSeen,
@@ -132,7 +131,7 @@ def _restore_issues(undone: Collection[IssueId], by: IssueId, situation: Situati
     """Decide that the issues which the reverts among ``undone`` have dropped count as done again."""
     decision = EMPTY_DECISION
     for issue in _list_restored_issues(undone, situation.known):
-        decision += Decision((DropChanged(issue, None), RevertedWorkRestored(issue)))
+        decision += Decision((DropChanged(issue, None),))
         decision += decide_reply(issue, WorkReverted(by, is_back=True), situation)
     return decision
 

@@ -3,14 +3,16 @@
 from enum import StrEnum
 
 from bot.basics.frozen import dataclass
-from bot.basics.vocabulary import Index, Instant, IssueId, RepoId
+from bot.basics.vocabulary import Index, Instant, IssueId, ItemState, RepoId
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.detail import FeatureDetail
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.drops import DROPPED_BASES, DROPS, DropStage, IssueDrop
+from bot.state.feature_tables.drops import DROPPED_BASES, DROPS, DropStage, IssueDrop, is_reverted
+from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.pull_tests import CommitResult
+from bot.state.feature_tables.reverts import RESTORED_ISSUES
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 
@@ -100,7 +102,7 @@ class RevertCalled(FeatureInbound):
 
 @kind("drop-changed")
 class DropChanged(Fact):
-    """The issue ``item`` was dropped, or its drop has gone on. With ``None``, it was reopened."""
+    """The issue ``item`` was dropped, or its drop has gone on. With ``None``, it was reopened or restored."""
 
     item: IssueId
     drop: IssueDrop | None
@@ -118,6 +120,8 @@ def _fold_drop_changed(branch: State, fact: DropChanged, index: Index, now: Inst
     if fact.drop:
         DROPS.put(branch, fact.item, fact.drop, index)
     else:
+        if is_reverted(fact.item, branch) and has_state(fact.item, ItemState.CLOSED, branch):
+            RESTORED_ISSUES.put(branch, fact.item, now, None)
         DROPS.drop(branch, fact.item, index)
 
 
@@ -132,7 +136,9 @@ LOG_DESCRIPTIONS = (
     LogDescription(RevertCalled, lambda call, log: f"a runner tried to revert {log.format_item(call.item)}"),
     LogDescription(
         DropChanged,
-        lambda fact, log: f"the drop of {log.format_item(fact.item)}: {fact.drop.stage if fact.drop else 'reopened'}",
+        lambda fact, log: (
+            f"the drop of {log.format_item(fact.item)}: {fact.drop.stage if fact.drop else 'reopened or restored'}"
+        ),
     ),
     LogDescription(
         BasisDropped, lambda fact, log: f"{log.format_item(fact.item)} goes on without {log.format_item(fact.basis)}"

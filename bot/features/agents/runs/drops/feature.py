@@ -3,12 +3,13 @@
 from bot.features.agents.runs.drops import closing, commands, facts, rules, texts
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.drops import DROPPED_BASES, DROPS
+from bot.state.feature_tables.reverts import RESTORED_ISSUES
 
 DROPPING = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
     folds=facts.FOLDS,
-    tables=(DROPS, DROPPED_BASES),
+    tables=(DROPS, DROPPED_BASES, RESTORED_ISSUES),
     message_renderers=(texts.MESSAGE_RENDERER,),
     log_descriptions=facts.LOG_DESCRIPTIONS,
     write_kinds=(closing.WRITE_KIND,),
