@@ -30,7 +30,7 @@ from bot.state.feature_tables.plans import (
     TRACKED_MASTERS,
 )
 from bot.state.feature_tables.removed_work import REMOVED_WORK
-from bot.state.feature_tables.reverts import RESTORED_ISSUES, REVERT_ISSUES
+from bot.state.feature_tables.reverts import RESTORED_ISSUES
 from bot.state.feature_tables.stated_reverts import STATED_REVERTS, list_revert_targets
 from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS
 from bot.state.feature_tables.waivers import WAIVERS
@@ -80,7 +80,7 @@ WORK_MODEL_TABLES: tuple[FeatureTable[IssueId, Any], ...] = (
 
 def get_state_parts_affecting_all_items(state: State) -> tuple[object, ...]:
     """Return the parts of the state that may affect every item. Compare them by identity."""
-    return state.repositories, state.policy, state.config_files, TRACKED_MASTERS.of(state), REVERT_ISSUES.of(state)
+    return state.repositories, state.policy, state.config_files, TRACKED_MASTERS.of(state)
 
 
 def find_items_touched_by_log_entry(before: State, payload: Payload | None) -> Iterable[IssueId]:

@@ -11,12 +11,13 @@ from bot.orchestrator.say.wording import TEXTS, render_item_names
 from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.drops import DROPS, is_reverted
 from bot.state.feature_tables.repairs import is_open_same_repo_pull
-from bot.state.feature_tables.reverts import REVERT_ISSUES, RevertIssue
+from bot.state.feature_tables.reverts import REVERT_ISSUES, RevertIssue, find_revert_task
 from bot.state.feature_tables.stated_reverts import STATED_REVERTS, list_revert_targets, list_stated_reverts
 from bot.state.model import State
 from bot.state.table_index import derive_once
 from bot.text.templates import Markdown
 from bot.work.endings import is_done, is_open
+from bot.work.graph import find_reachable
 from bot.work.pulls import list_issues_worked_on
 from bot.work.reverts import is_revert, list_reverts_in_effect
 from bot.work.status import WorkModel
@@ -85,24 +86,38 @@ def map_open_reverts(work: WorkModel) -> dict[IssueId, IssueId]:
     }
 
 
+def find_items_taken_back(revert: IssueId, state: State) -> Iterator[IssueId]:
+    """Yield the pull requests that ``revert`` takes back or restores, and their issues."""
+
+    def list_targets(item: IssueId) -> list[IssueId]:
+        if task := find_revert_task(item, state):
+            earlier = (issue for issue in task.issues if issue in REVERT_ISSUES.of(state))
+            return [*(IssueId(item.repo, number) for number in task.list_pull_numbers()), *earlier]
+        return list_revert_targets(item, state)
+
+    for target in find_reachable(revert, list_targets):
+        yield from (target, *list_issues_worked_on(target, state, with_inferred=True))
+
+
 def list_revert_notices(item: IssueId, work: WorkModel) -> list[RevertNotice]:
     """List what a view of the plan, issue or pull request ``item`` must say about reverts, the open ones first.
 
     There is no notice of what statuses say already: that all is reverted, or that a person's revert is merged.
     """
     state = work.state
-    open_reverts = map_open_reverts(work)
-    if not (open_reverts or REVERT_ISSUES.of(state)):
+    if not (STATED_REVERTS.of(state) or REVERT_ISSUES.of(state)):
         return []
     reverts_by_state = {revert_state: dict[IssueId, IssueId]() for revert_state in RevertState}
     for pull in sorted(part for part in find_work(item, work) if work.sees(part.repo)):
-        if pull in open_reverts:
-            reverts_by_state[RevertState.BEING_REVERTED][pull] = open_reverts[pull]
-        elif found := find_pull_revert(pull, state):
-            if found.restoring:
-                reverts_by_state[RevertState.BEING_RESTORED][pull] = find_revert_plan(found.restoring, work)
-            if is_reverted(pull, state) and not _is_done_anew(pull, work):
-                reverts_by_state[RevertState.PARTLY_REVERTED][pull] = find_revert_plan(found.revert, work)
+        found = find_pull_revert(pull, state)
+        if found is None:
+            continue
+        if not found.is_merged:
+            reverts_by_state[RevertState.BEING_REVERTED][pull] = find_revert_plan(found.revert, work)
+        elif is_reverted(pull, state) and not _is_done_anew(pull, work):
+            reverts_by_state[RevertState.PARTLY_REVERTED][pull] = find_revert_plan(found.revert, work)
+        if found.restoring:
+            reverts_by_state[RevertState.BEING_RESTORED][pull] = find_revert_plan(found.restoring, work)
     if reverts_by_state[RevertState.PARTLY_REVERTED] and is_work_reverted(item, work):
         del reverts_by_state[RevertState.PARTLY_REVERTED]
     return [

@@ -17,13 +17,13 @@ from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.failures import park_failed_work
 from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.reverts import find_items_taken_back
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.orchestrator.sync.sweeping import MAX_ITEMS_PER_SWEEP
 from bot.record.action import ActionId, Aspect, RefreshItemAspect, make_action_id
 from bot.record.inbound import Inbound, ItemRefreshSweepDue
 from bot.record.payload import Decided, Received
 from bot.state.feature_tables.reverts import REVERT_ISSUES
-from bot.state.feature_tables.stated_reverts import STATED_REVERTS
 from bot.state.model import State
 from bot.work.changes import (
     compute_display_fingerprint,
@@ -133,12 +133,13 @@ class FollowUps(FeatureWorker):
             affected_items.update(
                 closer for item in [*affected_items] for closer in work.get_neighbours(item).closed_by
             )
+            for item in seeds:  # No link leads from a revert to the plans that name it.
+                changed_items.update(find_items_taken_back(item, before), find_items_taken_back(item, state))
             affected_items.update([master for master in work.masters if self._may_show_any(master, changed_items)])
-            reverts = (REVERT_ISSUES.of(state), STATED_REVERTS.of(before), STATED_REVERTS.of(state))
-            if any(item in table for item in seeds for table in reverts):
-                affected_items.update(work.masters)  # No link leads from a revert to the plans that name it.
             since = max(index for item, index in touched_items.items() if item in seeds)
             self._dirty |= dict.fromkeys(affected_items, since)
+        if before is not None and REVERT_ISSUES.of(before) is not REVERT_ISSUES.of(state):
+            self._mark_plans_with_changed_reverts(before, state)
         if (
             before is None
             or previous_day != self._day
@@ -156,6 +157,14 @@ class FollowUps(FeatureWorker):
             maintained = (item for item, _ in state.written_aspects)
             with_references = find_items_whose_texts_state_blockers(state)
             self._dirty = dict.fromkeys((*state.links_of, *work.masters, *maintained, *with_references)) | self._dirty
+
+    def _mark_plans_with_changed_reverts(self, before: State, state: State) -> None:
+        """Mark the plans as dirty whose work is taken back by an issue that ``before`` had in another state, or not."""
+        earlier = REVERT_ISSUES.of(before)
+        reverts = (issue for issue, row in REVERT_ISSUES.of(state).items() if row != earlier.get(issue))
+        items = {item for revert in reverts for item in find_items_taken_back(revert, state)}
+        masters = build_work_for_readers(state, None, self._context.now).masters
+        self._dirty |= {master: state.applied_index for master in masters if self._may_show_any(master, items)}
 
     async def _find_visibly_changed(
         self, reshaped: dict[IssueId, bool], earlier: WorkModel, work: WorkModel

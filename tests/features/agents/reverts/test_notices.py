@@ -12,6 +12,7 @@ from bot.features.oversight.review.builder import describe_review
 from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.reverts import list_revert_notices
+from bot.orchestrator.sync.follow_up import FollowUps
 from bot.text.markdown.strip import strip_markdown
 from bot.work.status import build_work_for_readers
 from tests.dashboard.visitor import Visitor, parse_form_fields
@@ -98,6 +99,29 @@ def test_roll_up_names_a_revert_until_that_is_given_up(is_by_person):
     harness.settle()
 
     assert "Being reverted" not in read_roll_up(harness)
+
+
+def test_revert_has_no_other_plan_rendered_again(monkeypatch):
+    harness = start_tracked_plan()
+    other = harness.create_issue("anna", "WAZAA", "Another plan")
+    harness.tell("/ecos track", other)
+    harness.do(acts.EditIssue, harness.issues[0], title="Renamed")  # ecos then knows what each plan shows.
+    harness.settle()
+    followed = set()
+    follow_up_item = FollowUps._follow_up_item
+
+    def count(self, item, *rest):
+        followed.add(harness.format_issue_name(item))
+        return follow_up_item(self, item, *rest)
+
+    monkeypatch.setattr(FollowUps, "_follow_up_item", count)
+    harness.open_pull("FLUENCE", "Undo", "Reverts #900")
+    assert (harness.plan in followed, other in followed) == (True, False)
+
+    _, (issue,) = harness.request_revert(THIRD)
+    followed.clear()  # Its plan was a new one, for which ecos looks at all plans.
+    harness.merge_revert(issue)
+    assert (harness.plan in followed, other in followed) == (True, False)
 
 
 def test_plan_is_no_longer_partly_reverted_once_its_issue_is_done_anew():
