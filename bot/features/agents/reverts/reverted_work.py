@@ -35,7 +35,8 @@ def map_earlier_reverts(pulls: Iterable[IssueId], state: State) -> dict[IssueId,
 def list_plans_to_revert_again(listed: RevertList, work: WorkModel) -> list[IssueId]:
     """List the reverts that a person must take back to restore the work of ``listed``, if nothing else is left."""
     reverts = _list_reverts_of_refused_work(listed, work)
-    return sorted({find_revert_plan(row.revert, work) for row in reverts if row.is_merged and not row.restoring})
+    plans = {find_revert_plan(row.revert, work) for row in reverts if row.is_merged and not row.restoring}
+    return sorted(plan for plan in plans if has_work_to_revert(plan, work))
 
 
 def list_restoring_plans(listed: RevertList, work: WorkModel) -> list[IssueId]:

@@ -31,6 +31,7 @@ from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.holds import QUESTIONS, QuestionAnswer, find_open_question
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.repairs import has_withheld_question
+from bot.state.feature_tables.reverts import REVERT_ISSUES
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.feature_tables.standing_back import require_not_standing_back
 from bot.state.own_texts import is_users_login, may_be_edited_by_others
@@ -205,6 +206,8 @@ def _find_plan_that_goes_on(caller: Caller, item: IssueId, question: str) -> Iss
     member = JOINT_RUN_MEMBERS.of(caller.state).get(item)
     run = AGENT_RUNS.of(caller.state).get(item)
     if run is None or not says_no_change_is_needed(question):
+        return None
+    if item in REVERT_ISSUES.of(caller.state) and not run.is_scripted:  # Only the script has compared the trees.
         return None
     if find_pull_of_script(item, caller.state) and run.is_running:  # Its new result replaces the earlier one.
         return BATCH_ISSUES.of(caller.state)[item].plan

@@ -12,10 +12,11 @@ from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import CommitProof, ModelReview
 from bot.record.reverts import REVERT_PROFILE
-from bot.runner_api.agent_tools import Context
+from bot.runner_api.agent_tools import Ask, Context
 from bot.runner_api.jobs import OfferedProfile, OfferedReviewer, TakeJob
 from bot.runner_api.runs import End, Enroll, Next, ProfileLimits, PushedWork
 from bot.state.feature_tables.run_requests import find_script
+from bot.work.endings import is_done
 from tests.dashboard.visitor import Visitor, parse_form_fields
 from tests.features.agents.reverts.harness import RevertHarness
 from tests.features.agents.runs.run_harness import free_runners_from_label
@@ -35,8 +36,8 @@ WAZAA = RepoName("gerivdb", "WAZAA")
 class RunnerHarness(RevertHarness):
     """The revert of the whole plan, or of its last pull request, with a runner for its script and one for an agent."""
 
-    def __init__(self, *, of_plan=False, **more):
-        super().__init__(policy=free_runners_from_label(MERGE_ENABLED_POLICY), **more)
+    def __init__(self, *, of_plan=False, policy=None, **more):
+        super().__init__(policy=policy or free_runners_from_label(MERGE_ENABLED_POLICY), **more)
         item = self.plan if of_plan else THIRD
         self.do(acts.EditIssue, item, title=FOREIGN_TITLE)
         self.settle()
@@ -60,6 +61,11 @@ class RunnerHarness(RevertHarness):
         self.ask(End(REVERT_PROFILE, job.token, AgentAttemptEnding.PULL_REQUEST, pull_request=950, delivered=work))
         self.settle()
         return pull
+
+    def report_no_change(self, profile, job):
+        assert self.call(profile, Ask(job.item, "Already done: the work is gone.", job.token))["ok"]
+        self.ask(End(profile, job.token, AgentAttemptEnding.ASKED))
+        self.settle()
 
     def read_as_agent(self):
         """Begin the agent's attempt, and return what its prompt is made of."""
@@ -154,3 +160,23 @@ def test_plan_of_a_revert_is_reviewed_without_an_approval_and_without_the_title_
     assert "Revert pull request 900" in str(job.order.content)
     assert FOREIGN_TITLE not in str(job.order.content)
     assert "approve-text" not in harness.read_thread(harness.revert) + read_brief(harness)
+
+
+@pytest.mark.guard
+def test_word_of_an_agent_that_nothing_is_left_to_revert_waits_for_a_person():
+    harness = RunnerHarness(policy=MERGE_ENABLED_POLICY)
+    harness.act_and_settle(acts.AddLabel, "anna", harness.issue, MERGE_ENABLED_POLICY.agent_rules.runner_label)
+
+    harness.report_no_change(AGENT, harness.take(AGENT))
+
+    assert harness.world.store.issues[harness.get_item_id(harness.issue)].open
+    assert is_done(harness.get_item_id(THIRD), harness.state)
+
+
+def test_revert_that_needed_no_change_is_not_offered_as_the_way_back():
+    harness = RunnerHarness()
+    harness.report_no_change(REVERT_PROFILE, harness.take(REVERT_PROFILE))
+
+    reply = harness.tell("/ecos revert", THIRD)
+
+    assert ("Reverted already" in reply, "To restore" in reply) == (True, False)

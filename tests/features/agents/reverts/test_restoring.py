@@ -119,3 +119,14 @@ def test_work_is_done_again_if_a_person_reverts_its_revert_on_github():
 
     assert all(is_done(harness.get_item_id(item), harness.state) for item in (THIRD, harness.issues[2]))
     assert harness.ask(ListRevert(THIRD)).pull_requests == (f"gerivdb/{THIRD}",)
+
+
+@pytest.mark.parametrize("kind", ["plan", "issue"])
+def test_revert_of_a_reverted_plan_or_issue_changes_nothing(kind):
+    harness = RevertHarness()
+    item = harness.plan if kind == "plan" else harness.issues[2]
+    revert = harness.revert_and_merge(item)
+    titles = harness.list_revert_titles()
+
+    assert f"comment `/ecos revert gerivdb/{revert}`." in harness.tell("/ecos revert --yes", item)
+    assert harness.list_revert_titles() == titles

@@ -217,9 +217,9 @@ class MergeList:
     is_merged: bool = False
     """Whether all the work is merged already."""
     is_reverted: bool = False
+    """Whether all that was merged is taken back again."""
     reverts: tuple[str, ...] = ()
     """The sentences about open reverts of the merged work, and about a part of it that is reverted."""
-    """Whether all that was merged is taken back again."""
     listed_at: int = 0
     """The bot's time when it began this list, in milliseconds."""
     summary: MergeSummary | None = None
