@@ -35,7 +35,7 @@ def test_a_bug_in_the_parser_parks_one_event_and_the_next_command_is_answered() 
 
     assert (list_parked_reasons(harness), measured(harness)) == (["ZeroDivisionError while gathering"], 1)
     assert len(harness.list_reply_texts("WAZAA#31")) == 1
-    assert re.search(r", at tests\.replica\.bugs_harness:\d+$", list_parked_causes(harness.state)[0].parked)
+    assert re.search(r", at bot\.orchestrator\.inputs\.text_parsing:\d+$", list_parked_causes(harness.state)[0].parked)
     assert not [warning for warning in harness.warnings if "somebody's words" in warning]
     retry_parked_events(harness)
     assert harness.list_links() == {("WAZAA#31", "depends-on", "WAZAA#30")}
