@@ -6,7 +6,7 @@ from enum import StrEnum
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, Language
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.merged_work import find_work, is_revert_done, is_work_reverted
+from bot.orchestrator.say.merged_work import find_work, is_merged, is_revert_done, is_work_reverted
 from bot.orchestrator.say.wording import TEXTS, render_item_names
 from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.drops import DROPS, is_reverted
@@ -18,6 +18,7 @@ from bot.state.table_index import derive_once
 from bot.text.templates import Markdown
 from bot.work.endings import is_done, is_open
 from bot.work.graph import find_reachable
+from bot.work.plan import has_own_work_items
 from bot.work.pulls import list_issues_worked_on
 from bot.work.reverts import is_revert, list_reverts_in_effect
 from bot.work.status import WorkModel
@@ -118,7 +119,7 @@ def list_revert_notices(item: IssueId, work: WorkModel) -> list[RevertNotice]:
             reverts_by_state[RevertState.PARTLY_REVERTED][pull] = find_revert_plan(found.revert, work)
         if found.restoring:
             reverts_by_state[RevertState.BEING_RESTORED][pull] = find_revert_plan(found.restoring, work)
-    if reverts_by_state[RevertState.PARTLY_REVERTED] and is_work_reverted(item, work):
+    if reverts_by_state[RevertState.PARTLY_REVERTED] and not _has_work_left(item, work):
         del reverts_by_state[RevertState.PARTLY_REVERTED]
     return [
         RevertNotice(revert_state, tuple(sorted({*reverts.values()})), tuple(reverts))
@@ -152,6 +153,14 @@ def _find_revert_by_person(pull: IssueId, state: State) -> PullRevert | None:
     # Anybody can write "Reverts #2" in a pull request from a fork.
     stated = (revert for revert in list_stated_reverts(pull, state) if is_open_same_repo_pull(revert, state))
     return next((PullRevert(revert, is_merged=False) for revert in stated if is_revert(revert, state)), None)
+
+
+def _has_work_left(item: IssueId, work: WorkModel) -> bool:
+    """Return whether reverts have left a part of ``item``. A reopened issue starts anew, and so has none."""
+    state = work.state
+    if has_own_work_items(item, work):
+        return not is_work_reverted(item, work)
+    return any(is_merged(pull, state) and not is_reverted(pull, state) for pull in find_work(item, work))
 
 
 def _is_done_anew(pull: IssueId, work: WorkModel) -> bool:

@@ -124,6 +124,18 @@ def test_revert_has_no_other_plan_rendered_again(monkeypatch):
     assert (harness.plan in followed, other in followed) == (True, False)
 
 
+def test_reopened_issue_is_not_called_partly_reverted():
+    harness = start_tracked_plan()
+    _, (issue,) = harness.request_revert(THIRD)
+    harness.merge_revert(issue)
+
+    harness.act_and_settle(acts.ReopenIssue, "anna", harness.issues[2])
+
+    work = build_work_for_readers(harness.state, None)
+    assert list_revert_notices(harness.get_item_id(harness.issues[2]), work) == []
+    assert "Partly reverted" in read_roll_up(harness)
+
+
 def test_plan_is_no_longer_partly_reverted_once_its_issue_is_done_anew():
     harness = RevertHarness()
     plan = harness.get_item_id(harness.plan)
