@@ -6,7 +6,7 @@
 # The parts of an area share its tests evenly. When they take over 20 minutes on two slow cores, add one here and in
 # .github/workflows/long.yml.
 LONG_PARTS := simulation-1 replica-1 replica-2 properties-1 properties-2 processes-1 processes-2 groups-1 groups-2
-LONG_PARTS += merges-1 merges-2 merges-3 pins-1 pins-2 pins-3 talk-1 github-1 github-2 windows-1 action-1
+LONG_PARTS += merges-1 merges-2 merges-3 pins-1 pins-2 pins-3 settings-1 talk-1 github-1 github-2 windows-1 action-1
 LONG_PARTS += rest-1 rest-2 rest-3 rest-4 rest-5 rest-6 rest-7 rest-8
 AREA = $(firstword $(subst -, ,$(1)))
 SLICE = $(lastword $(subst -, ,$(1)))/$(words $(filter $(call AREA,$(1))-%,$(LONG_PARTS)))
@@ -21,6 +21,7 @@ FOLDERS.merges := runner/mornings
 FOLDERS.talk := runner/talk
 FOLDERS.github := lab/from_github
 FOLDERS.pins := runner/pins/graphs
+FOLDERS.settings := runner/settings
 PATHS = $(addprefix tests/,$(FOLDERS.$(call AREA,$(1))))
 REST = $(addprefix --ignore=,$(sort $(foreach part,$(LONG_PARTS),$(call PATHS,$(part)))))
 

@@ -24,7 +24,7 @@ jobs:
         part:
           [
             simulation-1, replica-1, replica-2, properties-1, properties-2, processes-1, processes-2, groups-1, groups-2,
-            merges-1, merges-2, merges-3, pins-1, pins-2, pins-3, talk-1, github-1, github-2, windows-1, action-1,
+            merges-1, merges-2, merges-3, pins-1, pins-2, pins-3, settings-1, talk-1, github-1, github-2, windows-1, action-1,
             rest-1, rest-2, rest-3, rest-4, rest-5, rest-6, rest-7, rest-8,
           ]
     steps:
