@@ -61,6 +61,7 @@ DEPENDENTS = {
     "behind and unapproved": ({"demands": BaseDemands(lacks_approvals=True), **BEHIND}, stop("protected")),
     "behind and locked": ({"demands": BaseDemands(is_locked=True), **BEHIND}, stop("protected")),
     "unapproved, which GitHub accepts": ({"demands": BaseDemands(lacks_approvals=True)}, TURN),
+    "no right for its workflow": ({"lacks_workflow_right": True}, stop("forbidden", "no-workflow-right")),
     "approved until a push": ({"demands": BaseDemands(push_voids_approvals=True)}, TURN),
     "approved until its pin moves": (
         {"demands": BaseDemands(push_voids_approvals=True), "pinned": {"pins": PINS}},

@@ -104,6 +104,8 @@ class PullFacts:
     removed_commits: Halt | None = None
     """The stop for commits that a forced push has removed from its base, and that its merge would bring back."""
     demands: BaseDemands = BaseDemands()
+    lacks_workflow_right: bool = False
+    """Whether it changes a workflow, and ecos may write none. This is read only while it awaits another merge."""
     github_only: GitHubOnly | None = None
     """Why a person must merge it on GitHub. While merging is off, they merge all that way, and it has no reason."""
     landings: tuple[tuple[IssueId, Landing], ...] = ()

@@ -40,6 +40,9 @@ def find_rule_stop_in_advance(facts: PullFacts) -> Halt | None:
         return Halt(MergeStage.PROTECTED)
     if demands.push_voids_approvals and facts.pinned.pins:
         return _stop_for(MergeCause.PIN_VOIDS_APPROVAL)
+    # GitHub takes some changes of workflows without that right. So a merge that awaits no other is simply tried.
+    if facts.lacks_workflow_right:
+        return Halt(MergeStage.FORBIDDEN, MergeNote(MergeCause.NO_WORKFLOW_RIGHT))
     return None
 
 

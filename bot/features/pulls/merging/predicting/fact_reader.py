@@ -4,6 +4,7 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.checks.check_reports import fetch_pull_checks
 from bot.features.pulls.merging.checks.ci_signs import may_get_checks
+from bot.features.pulls.merging.checks.workflow_files import fetch_changed_workflows, fetch_workflows
 from bot.features.pulls.merging.conflicts.reading import fetch_mutual_conflicts
 from bot.features.pulls.merging.guards.base_queue import judge_queue
 from bot.features.pulls.merging.guards.judge import Unread, find_next_move, list_related_pulls
@@ -104,7 +105,10 @@ class FactReader:
                 github_only = await _find_github_only(remote_pull, remote) if state.policy.merge else None
                 refusal = await _find_refusal(candidate, remote)
                 demands = await fetch_base_demands(pinned.pull, remote_pull, remote, state)
-                return replace(facts, refusal=refusal, github_only=github_only, demands=demands)
+                facts = replace(facts, refusal=refusal, github_only=github_only, demands=demands)
+                if not (facts.awaited and state.policy.merge):
+                    return facts
+                return replace(facts, lacks_workflow_right=await _lacks_workflow_right(remote_pull, remote))
             case FactGroup.REMOVED_COMMITS:
                 return replace(facts, removed_commits=await judge_removed_commits(pinned.head, pinned.base, remote))
             case FactGroup.LANDINGS:
@@ -214,6 +218,14 @@ async def _find_refusal(candidate: MergeCandidate, remote: RemoteRepository) -> 
     if state.policy.merge and as_user and (await remote.fetch_merge_settings()).is_read_only:
         return MergeStage.FORBIDDEN
     return await remote.find_push_refusal(requester, candidate.pinned.base, as_user=as_user)
+
+
+async def _lacks_workflow_right(remote_pull: MergeablePull, remote: RemoteRepository) -> bool:
+    """Return whether the pull request adds or changes a workflow, and ecos is known to lack the right for that."""
+    changed = await fetch_changed_workflows(remote_pull, remote)
+    if not changed or changed.isdisjoint(await fetch_workflows(remote_pull.head_commit, remote)):
+        return False
+    return await remote.is_forbidden_to_write_workflows()
 
 
 async def _find_github_only(remote_pull: MergeablePull, remote: RemoteRepository) -> GitHubOnly | None:

@@ -22,7 +22,9 @@ from bot.github.objects import GitHubAccount, GitHubShape, Pull, to_instant
 from bot.github.port import Call
 from bot.github.pulls import Send
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
+from bot.preflight.rights import check_token_scopes
 from bot.record.snapshots import Actor
+from bot.runner_api.preflight import PreflightObstacle, Problem
 from bot.state.base_branches import is_base_or_default, is_side_branch
 from bot.state.feature_tables.merges import MergeStage
 from bot.state.imports import is_token_installation
@@ -233,10 +235,20 @@ class RemoteRepository:
 
     async def is_app_forbidden_to_merge(self) -> bool:
         """Return whether ecos's App is known to lack ``contents: write``. GitHub does not say what a token may do."""
-        if is_token_installation(self.installation):
-            return False
+        return not is_token_installation(self.installation) and await self._lacks_app_permission("contents")
+
+    async def is_forbidden_to_write_workflows(self) -> bool:
+        """Return whether ecos's App or classic token is known to lack that right."""
+        if not is_token_installation(self.installation):
+            return await self._lacks_app_permission("workflows")
         try:
-            return bool(await fetch_unwritable(self.send, self.installation, ("contents",)))
+            return PreflightObstacle(Problem.NO_WORKFLOW_SCOPE) in await check_token_scopes(self.send)
+        except reader.NotOffered:
+            return False
+
+    async def _lacks_app_permission(self, name: str) -> bool:
+        try:
+            return bool(await fetch_unwritable(self.send, self.installation, (name,)))
         except reader.NotOffered:
             return False
 
