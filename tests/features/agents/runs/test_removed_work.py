@@ -4,7 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from bot.basics.vocabulary import Language
+from bot.basics.vocabulary import DAY, Language
+from bot.features.agents.runs.removals.reopening import is_reopening_due
 from bot.features.agents.runs.turns.texts import render_turn
 from bot.features.pulls.merging.guards.stored_facts import collect_pull_facts
 from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge, ShownPull
@@ -18,6 +19,7 @@ from bot.record.proof import CommitProof, EarlierTestsCheck, EarlierTestsOutcome
 from bot.runner_api import runs
 from bot.state.feature_tables.deliveries import map_weakening_commits
 from bot.state.feature_tables.joint_runs import find_joined_pull
+from bot.state.feature_tables.landings import OWN_MERGES, OwnMerge
 from bot.state.feature_tables.merges import MergeRequest, PinnedPull
 from bot.state.feature_tables.removed_work import list_removed_issues
 from bot.text.issue_commits import WHOLE_REPAIR_LINE
@@ -491,6 +493,18 @@ def test_issue_that_a_merge_through_ecos_closed_without_its_work_is_reopened_wit
     morning.act_and_settle(acts.CloseIssue, "anna", morning.index)
     assert "I am reopening" in "".join(morning.list_reply_texts(morning.index))
     assert morning.is_open(morning.index)
+
+
+@pytest.mark.guard
+@pytest.mark.parametrize(("days", "is_due"), [(6, True), (8, False)])
+def test_upgrade_reopens_no_issue_of_an_old_merge_without_an_adoption(days, is_due):
+    morning = Morning(policy=replace(MERGE_ENABLED_POLICY, adopted=()))
+    morning.revert()
+    morning.act_and_settle(acts.MergePull, "anna", PULL)
+    state = morning.state
+    OWN_MERGES.put(state, morning.get_item_id(PULL), OwnMerge("commit", DASHBOARD_OPERATOR), None)
+
+    assert is_reopening_due(morning.get_item_id(morning.index), state, state.recorded_at + days * DAY) is is_due
 
 
 def test_merge_into_a_side_branch_closes_no_issue():

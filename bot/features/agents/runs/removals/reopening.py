@@ -4,7 +4,7 @@ GitHub obeys the closing words of a description, and also those of a commit that
 """
 
 from bot.basics.frozen import replace
-from bot.basics.vocabulary import Instant, IssueId, ItemState
+from bot.basics.vocabulary import DAY, Duration, Instant, IssueId, ItemState
 from bot.features.agents.runs.removals.facts import ReopeningDue, WorkRemoved
 from bot.github.port import Call
 from bot.github.writes.own_comments import build_thread_path
@@ -30,6 +30,8 @@ from bot.work.closing import is_closed_by_github
 from bot.work.endings import is_done
 
 TEXTS = MessageTemplates(__file__)
+MAX_MERGE_AGE = Duration(7 * DAY)
+"""After an upgrade, an older merge is not read for the first time, and reopens nothing without an adoption."""
 _CLOCK_STEP_MS = 1_000
 """GitHub's times have whole seconds, and an issue's closing may be stamped just before its merge."""
 
@@ -53,11 +55,13 @@ def get_merge_time(pull: IssueId, state: State) -> Instant:
     return state.in_state_since.get(pull, state.items[pull].updated_at)
 
 
-def is_reopening_due(issue: IssueId, state: State) -> bool:
+def is_reopening_due(issue: IssueId, state: State, now: Instant) -> bool:
     if not _is_closed_without_work(issue, state):
         return False
     removed = REMOVED_WORK.of(state)[issue]
-    return not removed.was_reopened and (is_merged_on_request(removed.pull, state) or is_adopted(issue.repo, state))
+    is_recent = now - get_merge_time(removed.pull, state) < MAX_MERGE_AGE
+    completes_request = is_recent and is_merged_on_request(removed.pull, state)
+    return not removed.was_reopened and (completes_request or is_adopted(issue.repo, state))
 
 
 def _is_closed_without_work(issue: IssueId, state: State) -> bool:
@@ -78,7 +82,7 @@ def _is_closed_without_work(issue: IssueId, state: State) -> bool:
 
 def decide_reopening(inbound: Inbound, situation: Situation) -> Decision:
     state = situation.known
-    if not isinstance(inbound, ReopeningDue) or not is_reopening_due(inbound.item, state):
+    if not isinstance(inbound, ReopeningDue) or not is_reopening_due(inbound.item, state, situation.now):
         return EMPTY_DECISION
     issue = inbound.item
     removed = replace(REMOVED_WORK.of(state)[issue], was_reopened=True)

@@ -5,10 +5,10 @@ from typing import NamedTuple
 
 from bot.basics.backoff import compute_backoff
 from bot.basics.errors import Outage
-from bot.basics.vocabulary import DAY, Duration, Instant, IssueId, ItemState
+from bot.basics.vocabulary import Duration, Instant, IssueId, ItemState
 from bot.features.agents.claims.expiry import MIN_SCAN_INTERVAL
 from bot.features.agents.runs.removals.facts import BranchWorkSeen, ReopeningDue
-from bot.features.agents.runs.removals.reopening import get_merge_time, is_reopening_due
+from bot.features.agents.runs.removals.reopening import MAX_MERGE_AGE, get_merge_time, is_reopening_due
 from bot.orchestrator.sync.branch_work import fetch_branch_work
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
@@ -28,8 +28,6 @@ from bot.state.model import State
 
 MIN_RETRY_DELAY = Duration(5_000)
 MAX_RETRY_DELAY = Duration(600_000)
-MAX_MERGE_AGE = Duration(7 * DAY)
-"""A pull request that was finished longer ago is not read for the first time, as it would be after an upgrade."""
 
 
 class _DueRead(NamedTuple):
@@ -72,7 +70,7 @@ class BranchWatcher(FeatureWorker):
                 delay = compute_backoff(MIN_RETRY_DELAY, retry.tries, MAX_RETRY_DELAY)
                 retries[due_read] = _Retry(Instant(context.now + delay), retry.tries + 1)
         for issue in sorted(REMOVED_WORK.of(context.state)):
-            if is_reopening_due(issue, context.state):
+            if is_reopening_due(issue, context.state, context.now):
                 await self._propose(ReopeningDue(issue))
         return retries
 
