@@ -116,6 +116,16 @@ def test_policy_that_cannot_take_an_entry_stays_and_the_error_has_the_line(tmp_p
     assert file.read_text() == "{owners: [acme]}"
 
 
+def test_method_that_was_written_during_the_question_is_kept(tmp_path):
+    file = tmp_path / "ecosystem.yml"
+    file.write_text("owners: [acme]\nmerge_method: rebase\n")
+
+    with pytest.raises(Misconfigured, match="yourself"):
+        add_policy_entries(file, {"merge_method": {"acme/api": "squash"}})
+
+    assert read_policy(file).merge_methods.default == "rebase"
+
+
 @pytest.mark.parametrize(
     ("answer", "numbers"),
     [

@@ -11,6 +11,8 @@ from bot.basics.errors import Misconfigured
 from bot.config.plain_text import NotTextError, decode_text
 from bot.config.policy import read_policy
 
+_NULL_TAG = "tag:yaml.org,2002:null"
+
 
 def turn_on_merging(file: Path) -> None:
     set_policy_flag(file, "merge", is_on=True)
@@ -45,8 +47,10 @@ def _add_entries(text: str, key: str, added: dict[str, str]) -> str:
     if value is None:
         return f"{text.rstrip()}\n\n{yaml.safe_dump({key: added}, allow_unicode=True)}"
     start = value.start_mark.index
-    if not (isinstance(value, yaml.MappingNode) and value.value):  # The key is there, but empty.
+    if not value.value or value.tag == _NULL_TAG:
         return f"{text[:start].rstrip(' ')} {{{_format_in_one_line(added)}}}{text[value.end_mark.index :]}"
+    if not isinstance(value, yaml.MappingNode):
+        raise yaml.YAMLError(f"{key} has one value for all repositories")
     first_key = value.value[0][0].start_mark
     separator = ", " if value.flow_style else "\n" + " " * first_key.column
     inserted = "".join(_format_in_one_line({name: entry}) + separator for name, entry in added.items())
