@@ -31,6 +31,7 @@ from bot.features.oversight.review.plan_command import (
     PlanShown,
     describe_pull_ending,
     render_partly_merged_cycle,
+    shorten_failing_stops,
 )
 from bot.features.oversight.review.plan_comment.evidence import PlanEvidence
 from bot.features.pulls.merging.predicting.prediction import predict_from_state
@@ -150,7 +151,8 @@ class PlanSummary:
     def _describe_pulls(self) -> Iterator[str]:
         """Yield what holds each pull request or changes with its merge, once for all that share it."""
         audience = self._audience
-        remarks = {name_item(pull, audience): words for pull, words in self._explained.remarks.items()}
+        by_pull = self._explained.remarks | shorten_failing_stops(self._item, self._prediction, audience)
+        remarks = {name_item(pull, audience): words for pull, words in by_pull.items()}
         repeated = {
             name_item(halted.pull, audience)
             for halted in self._prediction.halted

@@ -27,7 +27,7 @@ from bot.features.pulls.merging.findings.listing import (
     foresee_scope,
     list_warnings,
 )
-from bot.features.pulls.merging.findings.repeated_failures import drop_names_from_stop, drop_repeated_failures
+from bot.features.pulls.merging.findings.repeated_failures import drop_repeated_failures, is_told_by_finding
 from bot.features.pulls.merging.pins.rehearsal_texts import list_pin_repos
 from bot.features.pulls.merging.predicting.listing import may_merge
 from bot.features.pulls.merging.predicting.prediction import fetch_thorough_prediction, predict_from_state
@@ -192,11 +192,6 @@ def _render_plan(message: PlanShown, audience: Audience) -> str:
 def _render_merge_sequence(message: PlanShown, audience: Audience) -> str:
     say = TEXTS[audience.language]
     prediction = message.prediction or predict_from_state(message.item, audience)
-    if audience.where is None and any(stop.note and stop.note.failures for stop in prediction.halted):
-        # The terminal prints the findings below the order.
-        findings = list_warnings(foresee_scope(message.item, prediction, audience), audience)
-        halted = tuple(drop_names_from_stop(stop, findings, audience) for stop in prediction.halted)
-        prediction = replace(prediction, halted=halted)
     explained = explain_sequence(message.item, prediction, audience, audience.language)
     sequence = explained.sequence
     name = audience.render_item_link(message.item)
@@ -210,7 +205,8 @@ def _render_merge_sequence(message: PlanShown, audience: Audience) -> str:
         for pinned in requested
         if pinned.note is None or pinned.note.cause is not MergeCause.TURN  # The order shows that one.
     }
-    explained = replace(explained, remarks=explained.remarks | waits)
+    shortened = shorten_failing_stops(message.item, prediction, audience)
+    explained = replace(explained, remarks=explained.remarks | shortened | waits)
     free_lines = [
         f"{position}. {_render_merge_step(step, explained, audience, free=True)}"
         for position, step in enumerate(sequence.free, 1)
@@ -239,6 +235,19 @@ def _render_merge_sequence(message: PlanShown, audience: Audience) -> str:
         _render_foot(_list_requested_pulls((*sequence.free, *sequence.stopped), audience), audience),
     )
     return "\n\n".join(str(part) for part in parts if part)
+
+
+def shorten_failing_stops(item: IssueId, prediction: MergePrediction, audience: Audience) -> dict[IssueId, Markdown]:
+    """Word the stops for failing tests that a terminal names in a verdict anyway, together with their repair."""
+    failing = [stop for stop in prediction.halted if stop.note and stop.note.failures]
+    if audience.where is not None or not failing:
+        return {}
+    findings = list_warnings(foresee_scope(item, prediction, audience), audience)
+    return {
+        stop.pull: TEXTS[audience.language].plan_failing(name=str(get_issue_ref(audience.state, stop.pull)))
+        for stop in failing
+        if is_told_by_finding(stop, findings, audience)
+    }
 
 
 def _list_warnings(item: IssueId, prediction: MergePrediction, audience: Audience) -> list[Finding]:

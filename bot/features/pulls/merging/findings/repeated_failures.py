@@ -2,7 +2,6 @@
 
 from collections.abc import Collection, Iterable
 
-from bot.basics.frozen import replace
 from bot.features.pulls.merging.request.prediction_data import HaltedPull
 from bot.findings.finding import Finding
 from bot.findings.kinds import FindingKind
@@ -20,11 +19,9 @@ def drop_repeated_failures(
     return [warning for warning in warnings if not any(_names_same_tests(stop, warning, audience) for stop in stops)]
 
 
-def drop_names_from_stop(stop: HaltedPull, findings: Iterable[Finding], audience: Audience) -> HaltedPull:
-    """Return ``stop`` for a view that shows all ``findings``: without its failing tests, if one names them."""
-    if stop.note and any(_names_same_tests(stop, finding, audience) for finding in findings):
-        return replace(stop, note=replace(stop.note, failures=None))
-    return stop
+def is_told_by_finding(stop: HaltedPull, findings: Iterable[Finding], audience: Audience) -> bool:
+    """Return whether one of ``findings`` names the failing tests of ``stop``, and so offers their repair."""
+    return any(_names_same_tests(stop, finding, audience) for finding in findings)
 
 
 def _names_same_tests(stop: HaltedPull | PinnedPull, finding: Finding, audience: Audience) -> bool:

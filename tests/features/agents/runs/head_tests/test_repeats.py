@@ -2,9 +2,15 @@
 
 import pytest
 
+from bot.cli.client.ledger import LedgerView
 from bot.cli.plans.merge import describe_merge_list
-from bot.features.pulls.merging.request.arguments import ListMerge
+from bot.features.oversight.review.plan_command import PlanShown
+from bot.features.pulls.merging.request.arguments import JudgeChecks, ListMerge
+from bot.features.pulls.merging.request.prediction_data import MergePrediction
+from bot.orchestrator.say.replies import render_reply
+from bot.record.plain import from_plain
 from tests.features.agents.runs.head_tests.harness import FAILING, PULL, OwnPullHarness, report, take_job
+from tests.findings.surfaces import Surface, read_terminal
 
 pytestmark = pytest.mark.slow
 
@@ -40,3 +46,24 @@ def test_reply_to_a_merge_names_the_test_once():
     harness.tell("/ecos merge")
 
     assert harness.list_reply_texts(PULL)[-1].count("test_vat") == 1
+
+
+def test_plan_in_a_terminal_names_the_test_and_its_repair_once():
+    harness = open_failing_pull()
+    harness.plan = PULL
+
+    printed = " ".join(read_terminal(harness)[Surface.PLAN_SUMMARY].split())
+
+    assert (printed.count("test_vat"), printed.count("ecos repair")) == (1, 1)
+    assert "ecos run logs" in printed
+
+
+def test_order_of_the_whole_plan_leaves_the_test_and_its_repair_to_the_verdict():
+    harness = open_failing_pull()
+    prediction = from_plain(MergePrediction, harness.ask(JudgeChecks((), PULL)).prediction)
+    audience = LedgerView(harness.history, harness.state).build_audience()
+
+    order = render_reply((PlanShown(harness.get_item_id(PULL), prediction),), audience)
+
+    assert "fails the tests that its verdict names" in order
+    assert "ecos repair" not in order
