@@ -178,7 +178,7 @@ def test_merge_by_hand_without_an_adoption_closes_an_issue_that_was_reported_don
     ("method", "title", "message"),
     [
         ("squash", "Sort, as in #7", "Sort, as in #7 (#900)\n\nRefs #{issue}"),
-        ("squash", "Sort (fixes #7)", "Sort (fixes ＃7) (#900)\n\nRefs #{issue}"),
+        pytest.param("squash", "Sort (fixes #7)", "Sort (fixes ＃7) (#900)\n\nRefs #{issue}", marks=pytest.mark.guard),
         ("merge", "Sort, as in #7", "Merge pull request #900\n\nSort, as in #7"),
         ("merge", "Sort (fixes #7)", "Sort (fixes ＃7) (#900)\n\nSort (fixes ＃7)"),
     ],
