@@ -83,6 +83,8 @@ class FailedCommand(Struct, frozen=True):
     """The program that the machine has and bubblewrap hides, if that is the cause."""
     lacks_bubblewrap: bool = False
     """Whether the cause is that bubblewrap does not start."""
+    unlisted_env_file: CommandText = ""
+    """If no cause is known: a file such as ``.env`` that the base ignores and has an example of, and no run gets."""
 
 
 class ListPrivateDependencies(Arguments, frozen=True):

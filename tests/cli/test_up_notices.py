@@ -99,3 +99,14 @@ def test_commit_that_follows_a_stopped_merge_is_announced():
     desk.settle()
     (line,) = tracker.describe_new_needs(view(desk), desk.collect_live_facts(), desk.state.repositories)
     assert "waits for your review" in line
+
+
+@pytest.mark.parametrize("ending", [AgentAttemptEnding.SETUP_FAILED, AgentAttemptEnding.BASE_FAILED])
+def test_repository_whose_base_fails_without_its_env_file_is_announced_with_local_files(ending):
+    harness = RunHarness()
+    harness.end(harness.job(), ending, failed_command=FailedCommand("make test", unlisted_env_file="web/.env"))
+
+    lines = NeedsTracker().describe_new_needs(view(harness), harness.collect_live_facts(), harness.state.repositories)
+
+    (notice,) = (line for line in lines if "may need `web/.env`" in line)
+    assert "`local_files`" in notice

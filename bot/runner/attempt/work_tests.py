@@ -193,7 +193,7 @@ class WorkTester:
         if judgement.is_acceptable:
             return await self._describe_pass(judgement, extra_runs)
         if not new_failures and judgement.base_run:
-            fault = self._blame.judge_base_without_result(workspace, judgement.base_run)
+            fault = await self._blame.judge_base_without_result(workspace, judgement.base_run)
             return fault or _blame_tests(compare_runs(SuiteRun(), run).new_failures)
         return _blame_tests(new_failures)
 

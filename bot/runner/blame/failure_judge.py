@@ -27,6 +27,7 @@ from bot.runner.local_files.supply import supply_local_files
 from bot.runner.parts import RunnerParts
 from bot.runner.result import AttemptResult
 from bot.runner.testing.baselines import prepare_base
+from bot.runner.testing.env_examples import list_unlisted_env_files
 from bot.runner.testing.results import SuiteRun
 from bot.runner.testing.wording import explain_failed_run, explain_set_up_failure
 from bot.runner_api.pins import FailedCommand
@@ -92,26 +93,48 @@ class FailureJudge:
         base = replace(self.get_base(workspace), with_stand_ins=failure.is_link)
         has_unmerged_work = self._job.joint or failure.has_stand_ins
         if workspace.commit == base.commit and not has_unmerged_work:  # It ran on the base.
-            return _blame_set_up(base, failure)
+            return await self._blame_set_up(base, failure)
         now = time.time()
         baseline = await prepare_base(self._parts, base, self._log, with_tests=False)
         base_failure = (await baseline.run_for_work(files, not_before=now)).set_up_failure
-        return _blame_set_up(base, base_failure) if base_failure else None
+        return await self._blame_set_up(base, base_failure) if base_failure else None
 
-    def judge_base_without_result(self, workspace: Workspace, base_run: SuiteRun) -> AttemptResult | None:
+    async def judge_base_without_result(self, workspace: Workspace, base_run: SuiteRun) -> AttemptResult | None:
         """Return the result for failing work of which nothing can be compared with ``base_run``."""
         if self._job.despite_base:
             return None
         base = self.get_base(workspace)
         if base_run.set_up_failure:
-            return _blame_set_up(base, base_run.set_up_failure)
+            return await self._blame_set_up(base, base_run.set_up_failure)
         first = base_run.failed_commands[0]
         cause = "" if first.missing_program else ", and names no test to compare"
         detail = f"{explain_failed_run(base_run)} on {base.branch} too{cause}, so this uses up no attempt"
-        command = FailedCommand(first.label[:MAX_COMMAND_CHARS], missing_program=first.missing_program)
-        return AttemptResult(
-            AgentAttemptEnding.BASE_FAILED, detail, base=base, failed_command=command if first.missing_program else None
+        command = FailedCommand(
+            command=first.label[:MAX_COMMAND_CHARS],
+            missing_program=first.missing_program,
+            unlisted_env_file="" if first.missing_program else await self._find_unlisted_env_file(base),
         )
+        has_cause = command.missing_program or command.unlisted_env_file
+        return AttemptResult(
+            AgentAttemptEnding.BASE_FAILED, detail, base=base, failed_command=command if has_cause else None
+        )
+
+    async def _blame_set_up(self, base: BaseCommit, failure: SetUpFailure) -> AttemptResult:
+        detail = f"{explain_set_up_failure(failure)} on {base.branch}, so this uses up no attempt"
+        is_cause_known = failure.cause or failure.is_link or failure.local_file
+        failed_command = FailedCommand(
+            command=failure.label[:MAX_COMMAND_CHARS],
+            unreadable=failure.unreadable[:200],
+            is_link=failure.is_link,
+            missing_program=failure.missing_program,
+            local_file=failure.local_file[:MAX_COMMAND_CHARS],
+            unlisted_env_file="" if is_cause_known else await self._find_unlisted_env_file(base),
+        )
+        return AttemptResult(AgentAttemptEnding.SETUP_FAILED, detail, base=base, failed_command=failed_command)
+
+    async def _find_unlisted_env_file(self, base: BaseCommit) -> str:
+        files = await list_unlisted_env_files(self._parts, base)
+        return files[0][:MAX_COMMAND_CHARS] if files else ""
 
     async def choose_local_files(self, workspace: Workspace, siblings: Sequence[Sibling]) -> None:
         """Decide which local files the work and its base get from now on. Raises Outage and OSError."""
@@ -127,15 +150,3 @@ class FailureJudge:
             workspace.issues,
             local_files=self._local_files,
         )
-
-
-def _blame_set_up(base: BaseCommit, failure: SetUpFailure) -> AttemptResult:
-    detail = f"{explain_set_up_failure(failure)} on {base.branch}, so this uses up no attempt"
-    failed_command = FailedCommand(
-        command=failure.label[:MAX_COMMAND_CHARS],
-        unreadable=failure.unreadable[:200],
-        is_link=failure.is_link,
-        missing_program=failure.missing_program,
-        local_file=failure.local_file[:MAX_COMMAND_CHARS],
-    )
-    return AttemptResult(AgentAttemptEnding.SETUP_FAILED, detail, base=base, failed_command=failed_command)

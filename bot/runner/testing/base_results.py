@@ -22,7 +22,7 @@ from bot.runner.local_files.supply import supply_local_files
 from bot.runner.parts import RunnerParts
 from bot.runner.testing.baselines import prepare_base
 from bot.runner.testing.comparison import makes_work_wait
-from bot.runner.testing.env_examples import list_ignored_env_files
+from bot.runner.testing.env_examples import list_unlisted_env_files
 from bot.runner.testing.memory import RESULT_LIFETIME_SECONDS
 from bot.runner.testing.other_clones import list_tests_of_other_clone
 from bot.runner.testing.results import CommandRun, SuiteRun
@@ -116,9 +116,7 @@ async def _add_unlisted_env_files(test: BaseTest, parts: RunnerParts, base: Base
     if all(row.missing_program or row.hidden_cause for row in failures):
         return test
     profile = parts.profile
-    ignored = await list_ignored_env_files(parts.workspaces.get_clone(base.remote).git, base.commit)
-    listed = profile.local_files_for(base.repository)
-    unlisted = [path for path in ignored if path not in listed and path.isprintable()]
+    unlisted = await list_unlisted_env_files(parts, base)
     file = locate_user_profiles(parts.environment) if profile.is_shipped else profile.file
     return replace(
         test, unlisted_env_files=tuple(unlisted[:SHOWN_ENV_FILES]), profiles_file=str(file or "profiles.yml")

@@ -6,8 +6,10 @@ from collections.abc import Collection
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.program import Git, split_nul_separated
 from bot.runner.git.tree_entries import read_entries
+from bot.runner.parts import RunnerParts
 
 _EXAMPLE_WORD = "(?:example|sample|template|tmpl|tpl|dist|defaults?)"
 _EXAMPLE_NAMES = (
@@ -27,6 +29,13 @@ def list_files_with_example(paths: Collection[str]) -> list[str]:
             if example := pattern.fullmatch(name):
                 files.add(posixpath.join(folder, f".env{example['stage'] or ''}"))
     return sorted(files.difference(paths), key=lambda path: (path.count("/"), path))
+
+
+async def list_unlisted_env_files(parts: RunnerParts, base: BaseCommit) -> list[str]:
+    """List the files that ``base`` ignores and has an example of, and that ``local_files`` lacks. Raises Outage."""
+    ignored = await list_ignored_env_files(parts.workspaces.get_clone(base.remote).git, base.commit)
+    listed = parts.profile.local_files_for(base.repository)
+    return [path for path in ignored if path not in listed and path.isprintable()]
 
 
 async def list_ignored_env_files(git: Git, commit: str) -> list[str]:

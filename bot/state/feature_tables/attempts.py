@@ -139,6 +139,8 @@ class SetUpFault:
     """The name of the program that the machine has and bubblewrap hides, if that is the cause."""
     lacks_bubblewrap: bool = False
     """Whether the cause is that bubblewrap does not start."""
+    unlisted_env_file: TextId | None = None
+    """If no cause is known: the path of a file such as ``.env`` that the command may need, and no run gets."""
 
 
 @dataclass(frozen=True, slots=True)

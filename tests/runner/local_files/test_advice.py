@@ -12,7 +12,7 @@ from bot.preflight.texts import describe_base_test
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import load_profile
 from bot.runner.git.program import Git
-from bot.runner.testing import base_results
+from bot.runner.testing import env_examples
 from bot.runner.testing.base_results import fetch_base_tip, run_base_test
 from bot.runner.testing.env_examples import list_files_with_example, list_ignored_env_files
 from bot.runner_api.preflight import BaseTest, Preflight
@@ -97,7 +97,7 @@ async def test_file_is_named_only_if_its_lack_may_be_the_cause(
     async def list_one_file(git, commit):
         return [".env"]
 
-    monkeypatch.setattr(base_results, "list_ignored_env_files", list_one_file)
+    monkeypatch.setattr(env_examples, "list_ignored_env_files", list_one_file)
     (tmp_path / "shop.env").write_text("DEBUG=true\n")
     local_files = {".env": str(tmp_path / "shop.env")} if is_listed else None
     machine.configure(test=[("sh", "-c", script)], repositories={"shop/api": RepositorySteps(local_files=local_files)})

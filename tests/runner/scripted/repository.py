@@ -18,7 +18,7 @@ from bot.runner.github.remote import RemoteRepository
 from bot.runner.jobs.kinds import merge_test, pin, revert
 from bot.runner.libraries.siblings import Sibling, SiblingFetcher
 from bot.runner.parts import RunnerParts
-from bot.runner.testing import baselines
+from bot.runner.testing import baselines, env_examples
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.earlier_tests import check, work_check
 from bot.runner.testing.earlier_tests.starts import StartFinder
@@ -92,6 +92,7 @@ class ScriptedRepository:
         monkeypatch.setattr(check, "build_earlier_commit", self.build_earlier_commit)
         monkeypatch.setattr(work_check, "read_diff", returning({"a.py": None}))
         monkeypatch.setattr(workflows, "read_entries", returning({}))
+        monkeypatch.setattr(env_examples, "list_ignored_env_files", returning([]))
         monkeypatch.setattr(Git, "take_lock", lambda *_: nullcontext())
 
     def configure(self, **profile):

@@ -19,6 +19,7 @@ from bot.runner.blame.agent_errors import FailureSignature
 from bot.runner.folder import SavedAttempt
 from bot.runner.prompts.siblings import SiblingNote, render_siblings_section
 from bot.runner.publishing.saved_reports import locate_report
+from bot.runner.testing import env_examples
 from bot.runner.testing.earlier_tests.starts import StartFinder
 from bot.runner.testing.set_up import SetUpRun
 from bot.runner_api.runs import EarlierPush, JointBranchTarget
@@ -52,6 +53,18 @@ async def test_failing_work_is_pushed_only_if_the_base_excuses_it(attempt, repos
     result = await attempt.run("work", **KINDS_OF_JOB[kind])
 
     assert (result.ending, attempt.workspace.pushes) == (ending, ["work"] if ending == "pull-request" else [])
+
+
+@pytest.mark.parametrize("run", ["!", "no set-up"])
+async def test_attempt_that_fails_on_the_base_names_the_env_file_that_no_run_gets(
+    attempt, repository, monkeypatch, run
+):
+    monkeypatch.setattr(env_examples, "list_ignored_env_files", returning([".env"]))
+    repository.runs = {"work": run, "base": run}
+
+    result = await attempt.run("work")
+
+    assert result.failed_command.unlisted_env_file == ".env"
 
 
 @pytest.mark.parametrize(

@@ -262,6 +262,7 @@ def render_signal(signal: AwarenessSignal, audience: Audience, more: int = 0, la
         values["command"] = (fault and audience.words(fault.command)) or ""
         values["unreadable"] = (fault and fault.unreadable and audience.words(fault.unreadable)) or ""
         values["program"] = (fault and fault.missing_program and audience.words(fault.missing_program)) or ""
+        values["env_file"] = (fault and fault.unlisted_env_file and audience.words(fault.unlisted_env_file)) or ""
         values["is_link"] = bool(attempt and attempt.set_up_fault and attempt.set_up_fault.is_link)
         values |= read_fault_names(attempt.set_up_fault if attempt else None, audience)
         values["name"] = str(audience.render_short_name(shown_by))

@@ -454,6 +454,9 @@ class RunService:
         if failed.local_file:
             path = self._calls.build_text(failed.local_file, call.item)
             return replace(call, set_up_fault=SetUpFault(command.id, local_file=path.id)), [command, path]
+        if failed.unlisted_env_file:
+            path = self._calls.build_text(failed.unlisted_env_file, call.item)
+            return replace(call, set_up_fault=SetUpFault(command.id, unlisted_env_file=path.id)), [command, path]
         if failed.missing_base:
             branch = self._calls.build_text(failed.missing_base, call.item)
             if not failed.sibling:
