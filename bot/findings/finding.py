@@ -54,6 +54,8 @@ class Finding:
     """The programs for whose lack commands have checked nothing, or files are not checked."""
     withheld_files: tuple[str, ...] = ()
     """The local files that the work and its base were tested without."""
+    unlisted_env_files: tuple[str, ...] = ()
+    """The files such as ``.env`` for whose lack the base may fail, and that ``local_files`` does not list."""
     unpublished: tuple[UnpublishedChange, ...] = ()
     objections: tuple[ReviewObjection, ...] = ()
     agent_words: str = ""

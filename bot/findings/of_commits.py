@@ -50,6 +50,7 @@ def list_commit_findings(commits: Sequence[JudgedCommit], *, has_untested_commit
         findings.append(Finding(FindingKind.LOCAL_CHANGES_LOST, names=copies[-1]))
     findings += _list_comparison_findings(commits)
     findings = _name_missing_programs(findings, commits)
+    findings = _name_unlisted_env_files(findings, commits)
     findings += _list_completion_findings(commits)
     findings += _list_review_findings(commits)
     if unpublished := get_unpublished_changes(commits):
@@ -144,6 +145,14 @@ def _name_missing_programs(findings: Sequence[Finding], commits: Sequence[Judged
         replace(finding, missing_programs=commits[-1].comparison.missing_programs) if finding is explained else finding
         for finding in findings
     ]
+
+
+def _name_unlisted_env_files(findings: Sequence[Finding], commits: Sequence[JudgedCommit]) -> list[Finding]:
+    """Return ``findings`` with the files that no run gets in the first one that their lack may explain."""
+    kinds = (FindingKind.UNCHECKED_COMMANDS, FindingKind.OLD_FAILURES)
+    explained = next((finding for finding in findings if finding.kind in kinds), None)
+    paths = commits[-1].comparison.unlisted_env_files if explained else ()
+    return [replace(finding, unlisted_env_files=paths) if finding is explained else finding for finding in findings]
 
 
 def _name_withheld_files(findings: Sequence[Finding], paths: tuple[str, ...]) -> list[Finding]:

@@ -160,6 +160,8 @@ def _word_own_evidence(finding: Finding, language: Language) -> Iterator[Remark]
         yield Remark(str(say.allow_calls()))
     if finding.withheld_files:
         yield Remark(str(say.withheld_files()), finding.withheld_files)
+    if finding.unlisted_env_files:
+        yield Remark(str(say.unlisted_env_files()), finding.unlisted_env_files)
     if finding.kind is FindingKind.UNCHECKED_COMMANDS and finding.withheld_files:
         yield Remark(str(say.test_by_hand()))
     elif finding.kind in _KINDS_WITHOUT_WORKING_COMMAND and not finding.missing_programs:

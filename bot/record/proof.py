@@ -112,6 +112,8 @@ class BaseComparison:
     """The programs for whose lack commands fail."""
     withheld_files: tuple[str, ...] = ()
     """The local files that the commit and its base were tested without, and ``$NAME`` for each secret variable."""
+    unlisted_env_files: tuple[str, ...] = ()
+    """The files such as ``.env`` that the failing commands may need, and that ``local_files`` does not list."""
 
 
 class FileFault(StrEnum):

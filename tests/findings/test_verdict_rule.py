@@ -336,3 +336,16 @@ def test_verdict_names_withheld_files_and_takes_no_failure_without_them_for_an_o
     assert not any("remain" in reason.words or "demeure" in reason.words for reason in verdict.reasons)
     assert (".env",) in [remark.names for remark in verdict.reasons[0].details]
     assert split_checking_commands(["test"], judged) == (["test"] * run.has_passed, [])
+
+
+@pytest.mark.parametrize("language", Language)
+@pytest.mark.parametrize("tests", ["+a -b", "!"], ids=["old failures", "nothing to compare"])
+def test_verdict_names_local_files_once_if_the_base_may_fail_for_lack_of_one(language, tests):
+    run = build_run(test=tests)
+    comparison = Judgement(run, compare_runs(run, run), unlisted_env_files=(".env",)).summarize_for_review(run)
+    judged = replace(commit(), proof=replace(commit().proof, comparison=comparison))
+
+    verdict = word_verdict(list_commit_findings([judged]), language)
+
+    remarks = [remark for reason in verdict.reasons for remark in reason.details]
+    assert [remark.names for remark in remarks if "`local_files`" in remark.words] == [(".env",)]

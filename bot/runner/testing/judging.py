@@ -15,6 +15,7 @@ from bot.runner.testing.baselines import Baseline, prepare_base
 from bot.runner.testing.changed_files import are_only_documents
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.comparison import Comparison, compare_runs
+from bot.runner.testing.env_examples import list_unlisted_env_files
 from bot.runner.testing.memory import RESULT_LIFETIME_SECONDS
 from bot.runner.testing.results import SuiteRun
 from bot.runner.testing.wording import summarize_comparison
@@ -34,6 +35,8 @@ class Judgement:
     base_run: SuiteRun | None = None
     withheld_files: tuple[str, ...] = ()
     """The local files and the variables that both runs had to do without."""
+    unlisted_env_files: tuple[str, ...] = ()
+    """The files such as ``.env`` that the failing commands may need, and that no run gets."""
     needs_no_tests: bool = False
     """Whether only documents differ from the base, and only proposals that have never worked checked nothing."""
 
@@ -91,6 +94,7 @@ class Judgement:
             missing_programs=self.run.missing_programs[:MAX_PROOF_ROWS],
             lacks_library=any(run.misses_stand_ins for run in self.comparison.idle),
             withheld_files=self.withheld_files[:MAX_PROOF_ROWS],
+            unlisted_env_files=self.unlisted_env_files[:MAX_PROOF_ROWS],
         )
         return None if summary == BaseComparison() else summary
 
@@ -126,7 +130,12 @@ class CommitJudge:
 
     async def judge(self) -> Judgement:
         """Test the commit. Raises Outage, OSError and CannotStart."""
-        return replace(await self._judge(), withheld_files=self.target.base.local_files.withheld_names)
+        base = self.target.base
+        judgement = replace(await self._judge(), withheld_files=base.local_files.withheld_names)
+        fails_on_base = judgement.comparison.old_failures or judgement.comparison.unchecked
+        if not fails_on_base or judgement.withheld_files or judgement.run.missing_programs:
+            return judgement
+        return replace(judgement, unlisted_env_files=tuple(await list_unlisted_env_files(self.tester.parts, base)))
 
     async def _judge(self) -> Judgement:
         memory = self.tester.open_memory(self.target)

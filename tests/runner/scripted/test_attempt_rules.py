@@ -67,6 +67,15 @@ async def test_attempt_that_fails_on_the_base_names_the_env_file_that_no_run_get
     assert result.failed_command.unlisted_env_file == ".env"
 
 
+async def test_proof_of_work_with_old_failures_names_the_env_file_that_no_run_gets(attempt, repository, monkeypatch):
+    monkeypatch.setattr(env_examples, "list_ignored_env_files", returning([".env"]))
+    repository.runs = {"work": "+a -b", "base": "+a -b"}
+
+    result = await attempt.run("work")
+
+    assert result.delivered.proof.comparison.unlisted_env_files == (".env",)
+
+
 @pytest.mark.parametrize(
     ("runs", "profile", "is_pushed"),
     [

@@ -4,6 +4,7 @@ import time
 from dataclasses import dataclass, field
 from pathlib import Path
 from types import SimpleNamespace
+from unittest.mock import AsyncMock
 
 import pytest
 
@@ -74,6 +75,7 @@ async def test_failure_is_excused_only_if_it_is_unsteady_or_old(
     tmp_path, monkeypatch, work, base, options, *, is_acceptable
 ):
     monkeypatch.setattr(judging, "prepare_base", ScriptedCommit(base).prepare)
+    monkeypatch.setattr(judging, "list_unlisted_env_files", AsyncMock(return_value=[]))
     tester = ScriptedCommit(work, tmp_path / "log")
 
     judgement = await CommitJudge(tester, HEAD, SimpleNamespace(files=None), **options).judge()
