@@ -71,6 +71,22 @@ async def test_tests_that_the_work_added_go_without_a_warning(tmp_path):
         await merged.finish_merge()
 
 
+@pytest.mark.long
+async def test_tests_that_come_back_with_the_work_are_not_counted_as_earlier_ones(tmp_path):
+    async with open_merged_plan(tmp_path, TestedKit) as merged:
+        await merged.request_revert()
+        await merged.run_reverts()
+        await merged.plan.request_merge(REVERT_PLAN)
+        await merged.finish_merge()
+
+        await merged.request_revert(REVERT_PLAN)
+        assert await merged.run_reverts() == ["pull-request", "pull-request"]
+
+        review = await merged.plan.run_command("plan", "shop/api#7")
+        assert "Tests: 2 passed, 0 skipped." in review
+        assert "Before: 2 passed" not in review
+
+
 @pytest.mark.parametrize("keeps_later_test", [pytest.param(True, marks=pytest.mark.long), False])
 async def test_agent_that_resolves_a_conflict_in_tests_may_remove_only_those_of_the_work(tmp_path, keeps_later_test):
     async with open_merged_plan(tmp_path, TestedKit) as merged:

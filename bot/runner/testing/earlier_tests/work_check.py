@@ -111,12 +111,24 @@ class WorkChecker:
 
     async def _count_reverted_tests(self, check: EarlierTestsCheck, start: str) -> EarlierTestsCheck:
         """Give a revert's ``check`` the counts of ``start``, which still has the tests that may go with the work."""
-        run = await self._find_run(start) if check.before and self._checker.removable_tests.tests else None
+        if not self._checker.removable_tests.tests:
+            return await self._count_restored_tests(check, start)
+        run = await self._find_run(start) if check.before else None
         counts = get_counts(run.report) if run and run.is_complete else None
         if not (counts and check.before):
             return check
         reverted_count = max(0, counts.passed - check.before.passed)
         return replace(check, before=counts, own_removed_count=check.own_removed_count + reverted_count)
+
+    async def _count_restored_tests(self, check: EarlierTestsCheck, start: str) -> EarlierTestsCheck:
+        """Give a revert's ``check`` the counts of ``start``, if known, which lacks the tests that come back.
+
+        If the revert has lost some of those, the counts that show this stay.
+        """
+        if check.before != check.after:
+            return check
+        run = await self._runs.recall_run(start)
+        return replace(check, before=get_counts(run.report) if run and run.is_complete else None)
 
     async def _read_added_tests(self, changes: Sequence[MergedChange]) -> OwnTests:
         """Return the tests that the merged ``changes`` have added, which are those that taking them back loses."""
