@@ -65,6 +65,7 @@ class ProposedTests:
         if self.unfitting:
             sentences.append(
                 f"No test command fits both the files of {', '.join(self.unfitting)} and the programs on the PATH. "
+                "ecos proposes none that changes files, as `--fix` does. "
                 f"`ecos run tests {self.unfitting[0]} --ask-agent` lets your agent find some, "
                 "and --test gives your own."
             )
