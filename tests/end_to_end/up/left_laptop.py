@@ -30,7 +30,7 @@ PAUSE_MS = 10_000
 """How long after the release has stopped a test begins."""
 _CommitWithoutFiles = msgspec.defstruct(
     "CommitWithoutFiles",
-    [(field.name, field.type) for field in msgspec.structs.fields(Commit) if field.name != "source"],
+    [(field.name, field.type, field.default) for field in msgspec.structs.fields(Commit) if field.name != "source"],
 )
 
 
