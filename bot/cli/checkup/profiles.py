@@ -3,6 +3,7 @@
 import os
 from collections.abc import Iterator, Mapping
 from fnmatch import filter as filter_names
+from itertools import filterfalse
 from pathlib import Path
 
 from bot.basics.errors import Misconfigured
@@ -50,10 +51,17 @@ def check_bubblewrap(environment: Mapping[str, str], told_causes: ToldCauses) ->
         yield report_wrong("bubblewrap", f"nothing runs without it, and it does not start: {problem}")
         return
     yield report_ok("bubblewrap", "it starts")
-    for profile in profiles:
+    for profile in filterfalse(_runs_only_its_agents_commands, profiles):
         if not profile.is_shipped or profile.name == environment.get(AGENT_VARIABLE):
             causes = filter(told_causes.record, explain_hidden_programs(profile, environment))
             yield from (report_warning("bubblewrap", cause) for cause in causes)
+
+
+def _runs_only_its_agents_commands(profile: AgentLaunchProfile) -> bool:
+    """Return whether ``profile`` is a shipped script from which bubblewrap hides just what it hides from the agent."""
+    agent = profile.predecessor
+    has_own_commands = profile.setup or profile.test or profile.repositories
+    return profile.is_built_in and agent is not None and agent.bubblewrap == profile.bubblewrap and not has_own_commands
 
 
 def list_missing_agent_variables(environment: Mapping[str, str]) -> list[PreflightObstacle]:
