@@ -58,7 +58,7 @@ def check_bubblewrap(environment: Mapping[str, str], told_causes: ToldCauses) ->
 
 
 def _runs_only_its_agents_commands(profile: AgentLaunchProfile) -> bool:
-    """Return whether ``profile`` is a shipped script from which bubblewrap hides just what it hides from the agent."""
+    """Return whether ``profile`` is a shipped script with the same commands and bubblewrap as its agent."""
     agent = profile.predecessor
     has_own_commands = profile.setup or profile.test or profile.repositories
     return profile.is_built_in and agent is not None and agent.bubblewrap == profile.bubblewrap and not has_own_commands

@@ -22,9 +22,9 @@ def describe_failure(error: Exception, activity: str) -> str:
 
 
 def _locate_error(error: Exception) -> str:
-    """Return the last module and line of ecos that ``error`` has passed, or else those that raised it.
+    """Return the innermost module and line of ecos in the traceback of ``error``, or else the innermost of any.
 
-    For a failed ``table[key]``, that is where it was written.
+    ``__getitem__`` is skipped, so that a failed ``table[key]`` names the line with that expression.
     """
     places = [
         f"{frame.f_globals.get('__name__', 'template')}:{line}"

@@ -121,9 +121,9 @@ class WorkChecker:
         return replace(check, before=counts, own_removed_count=check.own_removed_count + reverted_count)
 
     async def _count_restored_tests(self, check: EarlierTestsCheck, start: str) -> EarlierTestsCheck:
-        """Give a revert's ``check`` the counts of ``start``, if known, which lacks the tests that come back.
+        """Take the earlier counts from ``start``, which lacks the tests that the revert brings back.
 
-        If the revert has lost some of those, the counts that show this stay.
+        If the counts differ already, the revert may have lost tests, so they are kept.
         """
         if check.before != check.after:
             return check

@@ -43,8 +43,8 @@ class BaseTestJobs(JobKind[BaseTestResult]):
     def __init__(self, calls: Calls, runner_calls: RunnerCalls) -> None:
         super().__init__(calls, runner_calls)
         self.tell: Callable[[str], None] = lambda _: None
-        self.told_causes = ToldCauses()
         """Gets a sentence for each result that is news."""
+        self.told_causes = ToldCauses()
         self._board = calls.ports.job_board
         self._bases: dict[str, _KnownBase] = {}
         """The newest test for each profile and repository, by the subject of its job."""
