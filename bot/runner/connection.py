@@ -18,9 +18,6 @@ MAX_BACKOFF_SECONDS = 5.0
 """The longest pause between two tries of a call."""
 MAX_FAILED_CALLS = 3
 """After this many calls that end with OperationFailed, a runner gives up the work that needs them."""
-REPORT_INTERVAL_SECONDS = 2
-"""How often a job or a review tells the bot what it has used."""
-LAST_REPORT_TIMEOUT_SECONDS = 5
 
 
 async def retry_until_answered[Result](call_bot: Callable[[], Awaitable[Result]]) -> Result:

@@ -15,9 +15,8 @@ from bot.basics.vocabulary import Duration
 from bot.cli.client import remote
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import PROFILE
-from bot.runner import connection
+from bot.runner import connection, meter
 from bot.runner.attempt import claim
-from bot.runner.jobs import session
 from bot.runner_api import runs
 from bot.runner_api.operations import LIST, SET
 from bot.system.tasks import wait_for
@@ -145,7 +144,7 @@ async def test_bot_that_a_proxy_cannot_reach_is_waited_for(machine):
     ids=["result", "renewal", "every-report"],
 )
 async def test_job_whose_reports_fail_is_given_up_and_told_once(tmp_path, monkeypatch, is_chosen):
-    monkeypatch.setattr(session, "REPORT_INTERVAL_SECONDS", 0.001)
+    monkeypatch.setattr(meter, "REPORT_INTERVAL_SECONDS", 0.001)
     async with open_merge_test(tmp_path, Variant()) as scene:
         machine = scene.machine
         async with fail_calls(machine, "runs.report_job", is_chosen) as failed:

@@ -9,6 +9,7 @@ import pytest
 
 from bot.basics.errors import Outage, UserMistake
 from bot.record.draft import CrewFault
+from bot.runner import meter
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.attempt.reviewing import booking
@@ -131,7 +132,7 @@ async def test_review_is_booked_with_the_attempts_use_and_reports_its_own_also_a
     [(ReviewAllowance(seconds=600), "was stopped"), (ReviewAllowance(fault=CrewFault.AGENT_LIMIT), "used up")],
 )
 async def test_review_ends_when_the_bot_refuses_or_stops_it(allowance, words, monkeypatch):
-    monkeypatch.setattr(booking, "REPORT_INTERVAL_SECONDS", 0)
+    monkeypatch.setattr(meter, "REPORT_INTERVAL_SECONDS", 0)
 
     with pytest.raises(booking.NotReviewed, match=words):
         await build_review([], allowance, False).run(work_without_end)
@@ -147,8 +148,8 @@ async def test_review_ends_when_the_bot_refuses_or_stops_it(allowance, words, mo
     ],
 )
 async def test_job_reports_its_agents_use_until_the_bot_stops_it_or_stays_away(answers, count, monkeypatch):
-    monkeypatch.setattr(session, "REPORT_INTERVAL_SECONDS", 0)
-    monkeypatch.setattr(session, "MAX_FAILED_REPORTS", 3)
+    monkeypatch.setattr(meter, "REPORT_INTERVAL_SECONDS", 0)
+    monkeypatch.setattr(meter, "MAX_FAILED_REPORTS", 3)
     reports = []
     job = session.JobSession(script_bot(reports, *answers), LEASED_JOB, {}, print)
     job.count_agent(count_runs(ReadingAgent(None, 600, 8), (60, 4)))

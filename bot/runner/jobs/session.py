@@ -2,36 +2,24 @@
 
 import asyncio
 from collections.abc import Callable, Coroutine
-from contextlib import AbstractAsyncContextManager, suppress
-from typing import Any, Protocol
+from contextlib import AbstractAsyncContextManager
+from typing import Any
 
-from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
+from bot.basics.errors import OperationFailed
 from bot.record.plain import from_plain, to_plain
 from bot.record.readings import PROPOSAL_KINDS
 from bot.runner.agents.activity import ActivityTracker
 from bot.runner.agents.profiles import AgentLaunchProfile
-from bot.runner.connection import LAST_REPORT_TIMEOUT_SECONDS, MAX_FAILED_CALLS, REPORT_INTERVAL_SECONDS, BotConnection
+from bot.runner.connection import BotConnection
 from bot.runner.folder import IssueFiles
 from bot.runner.jobs.leftovers import use_job_files
+from bot.runner.meter import MeteredAgent, WorkStopped, run_metered, try_report
 from bot.runner.parts import RunnerParts
-from bot.runner_api.jobs import LeasedJob, ReportJob, ReportResult
+from bot.runner_api.jobs import LeasedJob, ReportJob
 from bot.runner_api.operations import REPORT_JOB
 from bot.runner_api.runs import MAX_OUTPUT_CHARS
-from bot.system.tasks import cancel_and_wait, wait_for
 
 INPUT_POLL_SECONDS = 0.1
-MAX_FAILED_REPORTS = 60
-"""After this many reports in a row that do not reach the bot, a job stops, since nobody counts what it uses."""
-
-
-class CountedAgent(Protocol):
-    """The runs of an agent or a script, which count against the limits of its profile."""
-
-    @property
-    def seconds_used(self) -> float: ...
-
-    @property
-    def dollars_to_charge(self) -> float | None: ...
 
 
 class JobSession:
@@ -51,7 +39,7 @@ class JobSession:
         self._bot = bot
         self._input = job.order
         self._memory = memory
-        self._agent: CountedAgent | None = None
+        self._agent: MeteredAgent | None = None
 
     def read_input[Input](self, input_type: type[Input]) -> Input:
         return from_plain(input_type, self._input.content)
@@ -61,7 +49,7 @@ class JobSession:
         memory: Memory = self._memory.setdefault(memory_type, memory_type())
         return memory
 
-    def count_agent(self, agent: CountedAgent) -> None:
+    def count_agent(self, agent: MeteredAgent) -> None:
         """Report the time and the cost of ``agent`` from now on."""
         self._agent = agent
 
@@ -90,43 +78,19 @@ class JobSession:
 
         Raises OperationFailed if the bot cannot even record the end.
         """
-        task = asyncio.create_task(work)
         fault = ""
         try:
-            if await self._renew_until_done(task):
-                fault = task.result()
-            elif self.failure:
-                fault = str(self.failure)
+            fault = await run_metered(work, self._renew_lease)
+        except WorkStopped as stop:
+            self.failure = stop.failure
+            fault = str(stop)
         finally:
-            await cancel_and_wait(task, repeat_seconds=5)
             last_report = self._build_report(is_last=True, fault=fault[:MAX_OUTPUT_CHARS])
-            with suppress(Misconfigured, UserMistake, TimeoutError):  # The lease then expires.
-                await wait_for(self._bot.call_with_retry(REPORT_JOB, last_report), LAST_REPORT_TIMEOUT_SECONDS)
+            await try_report(self._bot.call_with_retry(REPORT_JOB, last_report))
 
-    async def _renew_until_done(self, task: asyncio.Task[str]) -> bool:
-        failed_reports = 0
-        failed_calls = 0
-        while failed_reports < MAX_FAILED_REPORTS:
-            await asyncio.wait([task], timeout=REPORT_INTERVAL_SECONDS)
-            if task.done():
-                break
-            try:
-                answer = await self._bot.call(REPORT_JOB, self._build_report())
-            except OperationFailed as failure:
-                failed_calls += 1
-                if failed_calls == MAX_FAILED_CALLS:
-                    self.failure = failure
-                    break
-                continue
-            except Outage:
-                failed_reports += 1
-                continue
-            except Misconfigured, UserMistake:  # The token is revoked.
-                answer = ReportResult()
-            if not answer.may_go_on:
-                break
-            failed_reports = failed_calls = 0
-        return task.done()
+    async def _renew_lease(self) -> bool:
+        answer = await self._bot.call(REPORT_JOB, self._build_report())
+        return answer.may_go_on
 
     def _build_report(self, result: object = None, *, is_last: bool = False, fault: str = "") -> ReportJob:
         return ReportJob(

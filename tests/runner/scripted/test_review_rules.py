@@ -7,8 +7,8 @@ import pytest
 
 from bot.record.draft import CrewFault
 from bot.record.proof import ModelReview, ReviewFailure
+from bot.runner import meter
 from bot.runner.agents.profiles import AgentLaunchProfile
-from bot.runner.attempt.reviewing import booking
 from bot.runner.attempt.reviewing.job import ReviewJob
 from bot.runner.folder import SavedAttempt
 from bot.runner.saved_reviews import SavedReviews, WorkBeforeMend
@@ -86,7 +86,7 @@ async def test_reviewer_is_stopped_when_the_bot_says_so_and_its_cost_is_reported
         await asyncio.sleep(5)
         return ModelReview("judge")
 
-    monkeypatch.setattr(booking, "REPORT_INTERVAL_SECONDS", 0)
+    monkeypatch.setattr(meter, "REPORT_INTERVAL_SECONDS", 0)
     monkeypatch.setattr(ReviewJob, "run", review_slowly)
     attempt.answers[ReportReview] = False
 

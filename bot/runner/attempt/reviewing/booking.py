@@ -1,6 +1,5 @@
 """Books the time and money of one review with the bot, and reports what the reviewer uses."""
 
-import asyncio
 import secrets
 from collections.abc import Callable, Coroutine
 from contextlib import suppress
@@ -8,18 +7,17 @@ from typing import Any
 
 import msgspec
 
-from bot.basics.errors import Misconfigured, Outage, UserMistake
+from bot.basics.errors import Outage
 from bot.record.draft import CrewFault
 from bot.record.proof import ModelReview, ReviewFailure
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.attempt.claim import AttemptClaim
-from bot.runner.connection import LAST_REPORT_TIMEOUT_SECONDS, REPORT_INTERVAL_SECONDS
+from bot.runner.meter import WorkStopped, run_metered, try_report
 from bot.runner.parts import RunnerParts
 from bot.runner.reading.agent import ReadingAgent
 from bot.runner_api.operations import BEGIN_REVIEW, REPORT_REVIEW
 from bot.runner_api.reviews import BeginReview, ReportReview
 from bot.runner_api.runs import ProfileLimits
-from bot.system.tasks import cancel_and_wait, wait_for
 
 _FAILURES_BY_FAULT = {
     CrewFault.AGENT_LIMIT: ReviewFailure.LIMIT,
@@ -51,18 +49,11 @@ class BookedReview:
     async def run(self, review: Callable[[ReadingAgent], Coroutine[Any, Any, ModelReview]]) -> ModelReview:
         """Book the review and run it. However that ends, report its cost. Raises NotReviewed."""
         await self._book()
-        work = asyncio.create_task(review(self.agent))
         try:
-            while True:
-                await asyncio.wait([work], timeout=REPORT_INTERVAL_SECONDS)
-                may_go_on = work.done() or await self._report_use()
-                if work.done():
-                    return work.result()
-                if not may_go_on:
-                    raise NotReviewed(CrewFault.AGENT_STOPPED, "the reviewer was stopped")
-                self._claim.progress.line = self.agent.last_line
+            return await run_metered(review(self.agent), self._report_progress)
+        except WorkStopped:
+            raise NotReviewed(CrewFault.AGENT_STOPPED, "the reviewer was stopped") from None
         finally:
-            await cancel_and_wait(work, repeat_seconds=5)
             await self._report_use(is_last=True)
 
     async def _book(self) -> None:
@@ -81,6 +72,10 @@ class BookedReview:
             raise NotReviewed(allowance.fault, allowance.detail)
         self.agent = ReadingAgent(self._parts.workspaces.git, allowance.seconds, allowance.dollars)
 
+    async def _report_progress(self) -> bool:
+        self._claim.progress.line = self.agent.last_line
+        return await self._report_use()
+
     async def _report_use(self, *, is_last: bool = False) -> bool:
         """Tell the bot what the review has used, and return whether it may go on."""
         report = ReportReview(
@@ -91,8 +86,7 @@ class BookedReview:
             dollars=self.agent.dollars_to_charge,
             is_last=is_last,
         )
-        # If the bot stays away, the claim ends the attempt.
-        with suppress(Outage, Misconfigured, UserMistake, TimeoutError):
-            call = self._parts.bot.call_with_retry(REPORT_REVIEW, report)
-            return await wait_for(call, LAST_REPORT_TIMEOUT_SECONDS)
+        # If the bot gives no answer, the review goes on until the claim ends the attempt.
+        with suppress(Outage):
+            return await try_report(self._parts.bot.call_with_retry(REPORT_REVIEW, report)) is not False
         return True
