@@ -1,6 +1,6 @@
-"""Runs a consensus protocol on asyncio, for Raft and for PBFT: steps, turns, writing to the disk, and stopping.
+"""Runs a consensus protocol on asyncio, for Raft and for PBFT: steps, flushes, writing to the disk, and stopping.
 
-A step is a call into the protocol. A turn carries out what the steps since the last turn have asked for, with
+A step is a call into the protocol. A flush carries out what the steps since the last flush have asked for, with
 one write. Any error stops the member.
 """
 
@@ -87,14 +87,14 @@ class ProtocolDriver(ABC):
         self._history_writer = HistoryWriter(history)
         self._write_function = write or self._history_writer.write
         self._write_elapsed_seconds: float | None = None  # seconds so far, without stalls of the loop
-        self._turn_needed = asyncio.Event()
+        self._flush_needed = asyncio.Event()
         self._progress_made = asyncio.Event()
         self._tasks: dict[asyncio.Task[None], None] = {}
         self._spawn_task(self._run_ticks)
-        self._spawn_task(self._run_turn_loop)
+        self._spawn_task(self._run_flush_loop)
 
     def step_protocol[*Arguments](self, call: Callable[[*Arguments], object], *arguments: *Arguments) -> None:
-        """Make one call into the protocol and schedule a turn, unless this member has stopped."""
+        """Make one call into the protocol and schedule a flush, unless this member has stopped."""
         if self.tail.ended.is_set():
             return
         try:
@@ -103,7 +103,7 @@ class ProtocolDriver(ABC):
             self._update_fence()
         except Exception as error:  # noqa: BLE001 - after any error no promise can be kept
             self._shut_down(error)
-        self._turn_needed.set()
+        self._flush_needed.set()
 
     async def wait_until(self, condition: Callable[[], object], seconds: float) -> None:
         """Wait until ``condition()`` is true, this member stops, or ``seconds`` have passed."""
@@ -128,8 +128,8 @@ class ProtocolDriver(ABC):
         """Drive the protocol's timers until cancelled. An implementation must call :meth:`_check_write_timeout`."""
 
     @abstractmethod
-    async def _run_turn(self) -> bool:
-        """Carry out what the protocol has asked for since the last turn, and return False if there was
+    async def _flush(self) -> bool:
+        """Carry out what the protocol has asked for since the last flush, and return False if there was
         nothing to do.
         """
 
@@ -154,14 +154,14 @@ class ProtocolDriver(ABC):
         self._tasks[task] = None
         task.add_done_callback(self._tasks.pop)
 
-    async def _run_turn_loop(self) -> None:
-        """Run turns while there is something to do, and then wait for the next step."""
+    async def _run_flush_loop(self) -> None:
+        """Run flushes while there is something to do, and then wait for the next step."""
         while True:
-            self._turn_needed.clear()
-            while await self._run_turn():
+            self._flush_needed.clear()
+            while await self._flush():
                 self._progress_made.set()
             self._progress_made.set()
-            await self._turn_needed.wait()
+            await self._flush_needed.wait()
 
     async def _write_change(self, change: Change) -> tuple[CommittedEntry, ...]:
         """Write ``change`` to the history, and keep track of how long that takes."""

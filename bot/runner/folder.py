@@ -44,7 +44,7 @@ class SavedAttempt:
     output: str = ""
     """The output that explains the failure, for the next prompt."""
     unpushed_turn: int | None = None
-    """The turn whose finished work this machine has failed to test, review or push. It needs no agent again."""
+    """The repair (0 for the first work) that this machine has failed to test, review or push. It needs no agent."""
     awaits_approval: bool = False
     """Whether that work was kept for the approval of its workflows."""
     before: str = ""
@@ -136,9 +136,9 @@ class IssueFiles:
             return FileLock(self._lock_path)
         return None
 
-    def get_report_path(self, turn: int) -> Path:
-        """Return the file for the report of a repair, or with the ``turn`` 0, of the issue's first commit."""
-        return self._saved_path.with_suffix(f".repair-{turn}" if turn else ".section")
+    def get_report_path(self, repair_number: int) -> Path:
+        """Return the file for the report of a repair, or with the number 0, of the issue's first commit."""
+        return self._saved_path.with_suffix(f".repair-{repair_number}" if repair_number else ".section")
 
     def read_saved_attempt(self) -> SavedAttempt:
         """Return the saved attempt, or an empty one if its file is missing or damaged.

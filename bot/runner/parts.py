@@ -149,7 +149,7 @@ class RunnerParts:
                 "ECOS_ITEM": job.item,
                 "ECOS_CLAIM": str(job.token),
                 "ECOS_ATTEMPT": str(job.attempt),
-                "ECOS_TURN": str(job.turn),
+                "ECOS_TURN": str(job.repair_number),
             },
             dollars=job.dollars_left,
             minutes=None if job.seconds_left is None else job.seconds_left / 60,
@@ -184,7 +184,7 @@ class RunnerParts:
         situation = AttemptSituation(
             item=job.item,
             base=base,
-            turn=job.turn > 0,
+            is_repair=job.repair_number > 0,
             has_remarks=not REMARK_REASONS.isdisjoint(job.needs_repair),
             tests=tests,
             must_pass=self.profile.tests_first,
@@ -209,7 +209,7 @@ class RunnerParts:
             is_joint=job.joint is not None,
             has_changed_dependency="dependency-changed" in job.needs_repair and not job.tries_pins,
             dropped=job.dropped,
-            earlier_decisions=self.get_agent_summary(job).read_report(job.turn).decisions,
+            earlier_decisions=self.get_agent_summary(job).read_report(job.repair_number).decisions,
             language=Language(job.language),
         )
         return render_prompt(situation, context)

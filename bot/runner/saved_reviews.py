@@ -8,9 +8,10 @@ from bot.runner.git.record import WorkspaceRecord
 
 @dataclass(slots=True)
 class SavedReviews:
-    """The reviews of the work of one turn, for one text of its issue."""
+    """The reviews of the first work or of one repair, for one text of its issue."""
 
     turn: int
+    """The number of the repair, or 0 for the first work. The name is stored on the runner's disk."""
     text_digest: str
     newest: ModelReview | None = None
     tree: str = ""

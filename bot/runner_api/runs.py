@@ -246,7 +246,7 @@ class CopyJob(Struct, frozen=True, kw_only=True):
     """For a repeated copy, when it was approved. Others may have changed its source since."""
 
 
-class RunnerJob(Struct, frozen=True, kw_only=True):
+class RunnerJob(Struct, frozen=True, kw_only=True, rename={"repair_number": "turn"}):
     """One attempt at an issue, which the bot hands to a runner."""
 
     item: str
@@ -257,7 +257,7 @@ class RunnerJob(Struct, frozen=True, kw_only=True):
     url: str
     language: str
     attempt: int
-    turn: int = 0
+    repair_number: int = 0
     """Above 0 if the attempt repairs ``pull_request``, for the reasons in ``needs_repair``."""
     token: int = 0
     """The token of the claim."""
@@ -567,7 +567,7 @@ class List(Arguments, frozen=True):
     """The issues of which the runner wants to know whether they have ended."""
 
 
-class RunRow(Struct, frozen=True, kw_only=True):
+class RunRow(Struct, frozen=True, kw_only=True, rename={"repairs": "turns"}):
     """The entry for the agent run of one issue in the list of runs."""
 
     item: str
@@ -575,7 +575,7 @@ class RunRow(Struct, frozen=True, kw_only=True):
     slot: str | None
     """The slot in which an attempt is running now, if any."""
     attempts: int
-    turns: int
+    repairs: int
     seconds: float
     dollars: float
     ending: AgentAttemptEnding | None

@@ -80,7 +80,7 @@ def takes_early_remarks(item: IssueId, state: State) -> bool:
 
 def has_revert_failed(issue: IssueId, state: State) -> bool:
     """Return whether ecos has given up the revert ``issue``, so that a repair helps and an answer does not."""
-    has_failed = find_intervention_reason(issue, state) in (InterventionReason.ATTEMPTS, InterventionReason.TURNS)
+    has_failed = find_intervention_reason(issue, state) in (InterventionReason.ATTEMPTS, InterventionReason.REPAIRS)
     return has_failed and find_script(issue, state) == REVERT_PROFILE
 
 

@@ -21,6 +21,6 @@ def open_event_stream(visitor: Visitor, address: str = "/") -> tuple[list[bytes]
     more = {"client": None, "server": None, "asgi": {"spec_version": "2.4"}}
     with visitor.harness._life._events.running():
         task = asyncio.create_task(visitor.dashboard(scope | more, asyncio.Future, send))
-    visitor.harness._life._events.turn()
+    visitor.harness._life._events.run_once()
     visitor.harness.settle()
     return heard, task

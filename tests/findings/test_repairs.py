@@ -39,7 +39,7 @@ def read_context(harness, job, item=None):
 
 def read_prompt(harness, job):
     situation = AttemptSituation(
-        job.item, "main", turn=True, has_remarks=not REMARK_REASONS.isdisjoint(job.needs_repair)
+        job.item, "main", is_repair=True, has_remarks=not REMARK_REASONS.isdisjoint(job.needs_repair)
     )
     return render_prompt(situation, read_context(harness, job))
 
@@ -146,5 +146,5 @@ def test_prompt_has_no_findings_if_nobody_asked_or_the_bot_is_older(has_remarks,
     context = {"findings": [finding]} if is_from_new_bot else {}
 
     assert "## Findings" not in render_prompt(
-        AttemptSituation("a/b#1", "main", turn=True, has_remarks=has_remarks), context
+        AttemptSituation("a/b#1", "main", is_repair=True, has_remarks=has_remarks), context
     )

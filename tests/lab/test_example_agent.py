@@ -20,6 +20,6 @@ def test_agent_knows_repositories_whose_folders_have_other_names():
 
 
 def test_agent_recognises_the_prompt_of_a_repair():
-    prompt = render_prompt(AttemptSituation("noor/app#1", "main", turn=True), {"item": "noor/app#1"})
+    prompt = render_prompt(AttemptSituation("noor/app#1", "main", is_repair=True), {"item": "noor/app#1"})
 
     assert "nobody has made a remark" in _do_issue({}, prompt)

@@ -80,7 +80,7 @@ class Replica:
             self._index = log.state.applied_index
             self._running = self._events.create_task(shell.run(log.state.applied_index))
             shell.lead(Fence(Term(1), ReplicaId("one")), log.state.applied_index)
-        self._events.turn()
+        self._events.run_once()
 
     def live(self, until: int) -> Replica:
         """Let so many milliseconds pass. A moment is all that follows from one answer or timer."""

@@ -35,7 +35,7 @@ def test_events_of_an_issue_are_decided_in_order_while_the_clock_is_set_back() -
     with life._events.running():
         assert life.replica._context.now  # somebody looks at the clock
         life._commit(life._append_uncommitted(second))
-    life._events.turn()
+    life._events.run_once()
     harness.run_until_idle()
 
     decided = [payload.cause for payload in harness.list_payloads() if isinstance(payload, Decided)]
@@ -60,12 +60,12 @@ def test_log_append_with_unknown_outcome_completes_once_its_entry_is_committed(m
     with life._events.running():
         for number in range(4):
             life.replica._context.scheduler.start(propose(number))
-    life._events.turn()
+    life._events.run_once()
     for nth, proposal in enumerate(proposed):
         assert done == [*range(nth)]
         with life._events.running():
             life._commit(life._append_uncommitted(proposal))
-        life._events.turn()
+        life._events.run_once()
 
     assert done == [0, 1, 2, 3]
 

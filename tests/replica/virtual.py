@@ -315,7 +315,7 @@ class SimulatedProcess:
             self._start(self._adopt_policy_and_lead(Fence(term, REPLICA)))
             for cause in self._virtual_replica.proposed_causes:
                 self._start(self._record_answer_to_cause(cause))
-        self._events.turn()
+        self._events.run_once()
 
     def end(self) -> None:
         """Close the event loop of the process, which abandons all its tasks."""
@@ -326,14 +326,14 @@ class SimulatedProcess:
         with self._events.running():
             self._start(self._record_answer_to_cause(proposal.key))
             self._start(self._commit_after_delay(self._append_uncommitted(proposal)))
-        self._events.turn()
+        self._events.run_once()
 
     def receive(self, webhook: Webhook) -> None:
         """Start delivering a webhook to the endpoint. It counts as unanswered until the endpoint responds."""
         self.unanswered.append(webhook)
         with self._events.running():
             self._start(self._deliver_to_endpoint(webhook))
-        self._events.turn()
+        self._events.run_once()
 
     def seconds(self) -> float:
         return self._virtual_replica.now / 1_000

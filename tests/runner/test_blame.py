@@ -127,7 +127,7 @@ async def test_repair_that_only_merged_the_base_during_an_agent_outage_uses_no_t
     machine.lab.comment("shop/api#2", "/ecos repair")
     assert await machine.run_once("echo Please retry later") == ["pull-request", "agent-failed"]
     (run,) = (await machine.parts.bot.call(LIST, runs.List())).runs
-    assert (run.turns, run.needs) == (0, None)
+    assert (run.repairs, run.needs) == (0, None)
 
 
 @long

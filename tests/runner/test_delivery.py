@@ -28,7 +28,7 @@ pytestmark = pytest.mark.anyio
 KEY = "k3Zq8vLw#7'r2Xm@t9Bd"
 SITE = "https://git.example"
 JOB = RunnerJob(item="acme/api#1", repository="acme/api", number=1, title="Totals", url="", language="en", attempt=1)
-REPAIR = structs.replace(JOB, turn=1)
+REPAIR = structs.replace(JOB, repair_number=1)
 
 
 class Scene:
@@ -66,7 +66,7 @@ class Scene:
         return GitHubAnswer(200, body=texts[0] if call.path.endswith("/2") else texts)
 
     def write_summary(self, job: RunnerJob, text: str) -> None:
-        self.parts.get_agent_summary(job).begin_turn(job.turn)
+        self.parts.get_agent_summary(job).begin(job.repair_number)
         file = self.parts.get_agent_summary(job).file
         assert str(file) in self.parts.build_prompt(job, {}, "main")
         file.parent.mkdir(exist_ok=True)

@@ -181,7 +181,7 @@ def test_oversized_description_is_cut_to_githubs_limit_and_keeps_its_trailers() 
 def test_commit_subject_of_a_repair_names_the_reason_for_the_repair(
     reasons: tuple[str, ...], language: str, subject: str
 ) -> None:
-    assert render_commit_subject(replace(job("Totals", language), turn=1, needs_repair=reasons)) == subject
+    assert render_commit_subject(replace(job("Totals", language), repair_number=1, needs_repair=reasons)) == subject
 
 
 @pytest.mark.parametrize("language", ["en", "fr"])
@@ -194,7 +194,7 @@ def test_pull_request_of_a_script_speaks_of_no_agent_and_no_plan(language):
 
 
 def test_remark_comes_right_after_the_issue_and_before_old_failures():
-    situation = AttemptSituation("acme/web#7", "main", turn=True, has_remarks=True, old_failures="- test_old")
+    situation = AttemptSituation("acme/web#7", "main", is_repair=True, has_remarks=True, old_failures="- test_old")
 
     prompt = render_prompt(situation, {"text": "Add a table", "reviews": [{"text": "Use oak"}]})
 

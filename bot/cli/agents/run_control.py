@@ -152,7 +152,7 @@ def _describe_last_ending(row: runs.RunRow) -> str:
     """Say how the last attempt ended, in the same words as the run's comment on GitHub and the dashboard."""
     if not row.ending:
         return ""
-    return str(TEXTS[Language.ENGLISH].result(ending=row.ending, turn=bool(row.turns)))
+    return str(TEXTS[Language.ENGLISH].result(ending=row.ending, is_repair=bool(row.repairs)))
 
 
 def _describe_run_state(row: runs.RunRow) -> str:

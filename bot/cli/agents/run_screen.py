@@ -138,7 +138,7 @@ def _format_attempt_row(attempt: AttemptExecutor) -> tuple[str, ...]:
     (minutes, seconds) = divmod(int(time.monotonic() - attempt.started_at), 60)
     return (
         job.item.partition("/")[2],
-        f"{job.attempt} (repair)" if job.turn else str(job.attempt),
+        f"{job.attempt} (repair)" if job.repair_number else str(job.attempt),
         attempt.claim.activity,
         f"{minutes}:{seconds:02}",
         f"${attempt.claim.dollars_spent:.2f}" if attempt.claim.dollars_spent else "",

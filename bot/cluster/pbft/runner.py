@@ -1,4 +1,4 @@
-"""Runs a PBFT member on asyncio: gives it messages, ticks and the results of checks, and carries out its turns."""
+"""Runs a PBFT member on asyncio: gives it messages, ticks and the results of checks, and carries out its flushes."""
 
 import asyncio
 from collections import defaultdict
@@ -103,7 +103,7 @@ class PbftRunner(ProtocolDriver):
         deadline = None if no_deadline else self._loop.time() + self._settings.timeout
         call = _PendingCall(batch, self._loop.create_future(), deadline)
         self._submit_request(call)
-        self._turn_needed.set()
+        self._flush_needed.set()
         return call.answer
 
     def submit_term_start(self) -> asyncio.Future[tuple[Receipt, ...]]:
@@ -137,7 +137,7 @@ class PbftRunner(ProtocolDriver):
                 if call.answer.done() or (call.until is not None and call.until <= now):
                     self._fail_call(digest, OutcomeUnknown("no quorum has answered in time"))
 
-    async def _run_turn(self) -> bool:
+    async def _flush(self) -> bool:
         if checks := self.node.take_startable_checks():
             self._start_checks(checks)
             await asyncio.sleep(0)

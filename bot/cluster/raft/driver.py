@@ -1,7 +1,7 @@
 """Drives one member of a Raft group without a clock or network, and tracks the calls that wait for an answer.
 
-The driver does no IO, so the simulation runs the same code. The caller carries out one :class:`Turn` at a
-time: it sends, writes, and then calls :meth:`RaftDriver.finish_turn`. Every call gets an answer, but not
+The driver does no IO, so the simulation runs the same code. The caller carries out one :class:`Flush` at a
+time: it sends, writes, and then calls :meth:`RaftDriver.finish_flush`. Every call gets an answer, but not
 before the disk has the entry.
 """
 
@@ -47,11 +47,11 @@ class CallResult:
 
 
 @dataclass(frozen=True, slots=True)
-class Turn:
-    """The messages to send and the data to write in one turn of the driver.
+class Flush:
+    """The messages to send and the data to write in one flush of the driver.
 
     The caller sends ``early`` at once, makes ``write`` durable, and then calls
-    :meth:`RaftDriver.finish_turn`.
+    :meth:`RaftDriver.finish_flush`.
     """
 
     early: tuple[RaftMessage, ...]
@@ -59,8 +59,8 @@ class Turn:
 
 
 @dataclass(frozen=True, slots=True)
-class FinishedTurn:
-    """What the caller must do after the write of a turn is on disk."""
+class FinishedFlush:
+    """What the caller must do after the write of a flush is on disk."""
 
     late: tuple[RaftMessage, ...]
     """The messages to send now."""
@@ -110,7 +110,7 @@ class RaftDriver:
         self._appends: dict[CallTicket, _PendingAppend] = {}
         self._barriers: dict[CallTicket, _PendingBarrier] = {}
         self._tickets_by_command: dict[CommandId, CallTicket] = {}
-        self._unsent: dict[CallTicket, None] = {}  # sent with the next turn
+        self._unsent: dict[CallTicket, None] = {}  # sent with the next flush
         self._leadership: tuple[NodeId | None, Term] = (None, Term(0))
         self._last_ticket = 0
         self._last_request_number = 0
@@ -210,18 +210,18 @@ class RaftDriver:
                 self._unsent[ticket] = None
         self._drain_responses()
 
-    def begin_turn(self) -> Turn | None:
-        """Return what to send and write next, or None if there is nothing to do or the last turn is not finished."""
+    def begin_flush(self) -> Flush | None:
+        """Return what to send and write next, or None if there is nothing to do or the last flush is not finished."""
         if self._ready_in_progress is not None:
             return None
         self._submit_due_calls()
         if not (self._results or self.node.has_ready):
             return None
         self._ready_in_progress = ready = self.node.take_ready()
-        return Turn(ready.early, ready.persist)
+        return Flush(ready.early, ready.persist)
 
-    def finish_turn(self, committed: tuple[CommittedEntry, ...]) -> FinishedTurn:
-        """Finish the last turn once its write is on disk, and return what the caller must do now.
+    def finish_flush(self, committed: tuple[CommittedEntry, ...]) -> FinishedFlush:
+        """Finish the last flush once its write is on disk, and return what the caller must do now.
 
         ``committed`` holds the entries that the write has committed.
         """
@@ -234,7 +234,7 @@ class RaftDriver:
             self._record_read_index(response)
         self._complete_reached_barriers()
         answers, self._results = tuple(self._results), []
-        return FinishedTurn(ready.late, committed, answers)
+        return FinishedFlush(ready.late, committed, answers)
 
     def _submit_due_calls(self) -> None:
         """Propose the calls that are due, in as few messages as possible. A new leader gets every call that waits."""

@@ -1,4 +1,4 @@
-"""Runs the driver of a Raft member on asyncio: gives it messages and ticks, and carries out its turns.
+"""Runs the driver of a Raft member on asyncio: gives it messages and ticks, and carries out its flushes.
 
 Proposals that arrive during a write are written together in the next one.
 """
@@ -47,8 +47,8 @@ class RaftRunner(ProtocolDriver):
         incarnation = self._journal.record_start(bootstrap.me, fresh=bootstrap.fresh)
         node = RaftNode(bootstrap.me, self._journal, settings.options, settings.seed)
         self.driver = RaftDriver(node, incarnation, settings.retry)
-        while self.driver.begin_turn() is not None:  # apply what was committed after the checkpoint
-            self.driver.finish_turn(())
+        while self.driver.begin_flush() is not None:  # apply what was committed after the checkpoint
+            self.driver.finish_flush(())
         super().__init__(history, settings.write)
         self.pending_calls: dict[CallTicket, asyncio.Future[CallResult]] = {}
         self._member = node.member
@@ -60,7 +60,7 @@ class RaftRunner(ProtocolDriver):
     def register_call(self, ticket: CallTicket) -> asyncio.Future[CallResult]:
         """Return a future for the result of the call with ``ticket``, and wake the runner."""
         future = self.pending_calls[ticket] = self._loop.create_future()
-        self._turn_needed.set()
+        self._flush_needed.set()
         return future
 
     async def stop(self) -> None:
@@ -121,17 +121,17 @@ class RaftRunner(ProtocolDriver):
             self.step_protocol(self.driver.tick, self._now(), total_ticks - previous_ticks)
             self._check_write_timeout(tick)
 
-    async def _run_turn(self) -> bool:
-        if (turn := self.driver.begin_turn()) is None:
+    async def _flush(self) -> bool:
+        if (flush := self.driver.begin_flush()) is None:
             return False
-        self._send_messages(turn.early)
+        self._send_messages(flush.early)
         committed: tuple[CommittedEntry, ...] = ()
-        if turn.write:
+        if flush.write:
             if self._journal.needs_checkpoint(self.driver.applied_index, self._settings.checkpoint):
                 self._journal.stage_checkpoint(self.driver.node.create_snapshot(b""))
-            committed = await self._write_change(self._journal.build_history_change(turn.write))
-            self._journal.update_cache(turn.write)
-        finished = self.driver.finish_turn(committed)
+            committed = await self._write_change(self._journal.build_history_change(flush.write))
+            self._journal.update_cache(flush.write)
+        finished = self.driver.finish_flush(committed)
         self._send_messages(finished.late)
         if finished.run:
             self.tail.add_entries(finished.run)

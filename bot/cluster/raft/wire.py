@@ -1,6 +1,6 @@
 """Carries Raft messages over ``Peers``, encoded as msgpack.
 
-The messages of one turn for the same member travel together.
+The messages of one flush for the same member travel together.
 """
 
 import asyncio

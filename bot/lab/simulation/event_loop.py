@@ -69,7 +69,7 @@ class VirtualLoop(asyncio.AbstractEventLoop):
         while tasks := asyncio.all_tasks(self):
             for task in tasks:
                 task.cancel()
-            self.turn()
+            self.run_once()
         self.close()
 
     def call_now[*Arguments](self, callback: Callable[[*Arguments], object], *args: *Arguments) -> None:
@@ -108,7 +108,7 @@ class VirtualLoop(asyncio.AbstractEventLoop):
         self._ready.append(handle)
         if not (self._due or self._closed):
             self._due = True
-            self._time.after(0, self.turn)
+            self._time.after(0, self.run_once)
         return handle
 
     def call_later[*Arguments](
@@ -151,9 +151,9 @@ class VirtualLoop(asyncio.AbstractEventLoop):
     def _fire(self, handle: asyncio.Handle) -> None:
         if not (self._closed or handle.cancelled()):
             self._ready.append(handle)
-            self.turn()
+            self.run_once()
 
-    def turn(self) -> None:
+    def run_once(self) -> None:
         """Run everything that is due now."""
         self._due = True  # what becomes ready meanwhile runs here too
         try:

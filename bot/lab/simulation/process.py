@@ -8,7 +8,7 @@ from functools import partial
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import Index, Instant, Term
-from bot.cluster.raft.driver import CallTicket, FinishedTurn, RaftDriver, Turn
+from bot.cluster.raft.driver import CallTicket, FinishedFlush, Flush, RaftDriver
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import Opening
 from bot.consensus.raft.membership import MembershipChange
@@ -105,19 +105,19 @@ class Process(Program):
         """Do what the driver asks, until it waits for the disk or for an event."""
         self._world.checks.looked(self.driver.node.member)
         while not (self.ended or self._writing):
-            turn = self.driver.begin_turn()
-            if turn is None:
+            flush = self.driver.begin_flush()
+            if flush is None:
                 return
-            self._take(turn)
+            self._take(flush)
 
-    def _take(self, turn: Turn) -> None:
-        self._send(turn.early)
-        if self.ended or (self._opens(turn.write) and self.dies(Point.OPENING)):
+    def _take(self, flush: Flush) -> None:
+        self._send(flush.early)
+        if self.ended or (self._opens(flush.write) and self.dies(Point.OPENING)):
             return
-        if not turn.write:
-            self._settle(self.driver.finish_turn(()))
+        if not flush.write:
+            self._settle(self.driver.finish_flush(()))
         elif not self.dies(Point.BEFORE_WRITE):
-            self._write(turn.write)
+            self._write(flush.write)
 
     def _send(self, messages: Iterable[RaftMessage]) -> None:
         for message in messages:
@@ -184,9 +184,9 @@ class Process(Program):
             checks.wrote(me, wanted.entries, before)
         if wanted.snapshot is not None:
             self._world.counts["snapshots installed"] += 1
-        self._settle(self.driver.finish_turn(committed))
+        self._settle(self.driver.finish_flush(committed))
 
-    def _settle(self, settled: FinishedTurn) -> None:
+    def _settle(self, settled: FinishedFlush) -> None:
         self._world.checks.looked(self.driver.node.member)
         self._send(settled.late)
         run = settled.run

@@ -28,26 +28,26 @@ class SummaryStore:
         self.file = folder / "files" / "summary.md"
         """The file into which the agent is asked to write its summary."""
         self._message_file = folder / "final-message"
-        self._turn_file = folder / "summary-turn"
+        self._repair_number_file = folder / "summary-turn"
         self._decisions_file = folder / "earlier-decisions"
         self._reason_file = folder / "earlier-reason"
 
-    def begin_turn(self, turn: int, *, continues_work: bool = False) -> None:
-        """Delete the last summary, and record the number of the turn that the next summary will describe.
+    def begin(self, repair_number: int, *, continues_work: bool = False) -> None:
+        """Delete the last summary, and record the number of the repair that the next summary will describe, or 0.
 
         If the next agent ``continues_work`` of earlier ones, their decisions and their reason for changing tests are
         kept, since they are about that work.
         """
-        make_private_folder(self._turn_file.parent)
-        decisions = self.read_report(turn).decisions if continues_work else ()
-        reason = self.read_reason_for_changed_tests(turn) if continues_work else ""
+        make_private_folder(self._repair_number_file.parent)
+        decisions = self.read_report(repair_number).decisions if continues_work else ()
+        reason = self.read_reason_for_changed_tests(repair_number) if continues_work else ""
         remove_file(self._reason_file)
         if reason:
             self._reason_file.write_bytes(reason.encode(errors="replace"))
         remove_file(self._decisions_file)  # The agent may have put a link there.
         self._decisions_file.write_bytes(AgentReport(decisions, "").to_text().encode())
         remove_file(self._message_file)
-        self._turn_file.write_text(str(turn), "ascii")
+        self._repair_number_file.write_text(str(repair_number), "ascii")
         with suppress(OSError):  # the agent made a folder there, or a container owns it
             remove_file(self.file)
 
@@ -55,29 +55,29 @@ class SummaryStore:
         """Save the agent's final message, which serves as the summary if the agent wrote no summary file."""
         self._message_file.write_bytes(message.encode(errors="replace"))
 
-    def read_text(self, turn: int) -> str:
-        """Return the summary of ``turn``. It is empty for a turn in which no agent had to run."""
-        return self.read_with_names(turn).text
+    def read_text(self, repair_number: int) -> str:
+        """Return the summary of a repair, or for 0 of the first work. It is empty if no agent had to run."""
+        return self.read_with_names(repair_number).text
 
-    def read_with_names(self, turn: int) -> NamedSummary:
-        """Return the summary of ``turn``, and apart from it the subject and the title that it proposes."""
-        if _read_file(self._turn_file) != str(turn):
+    def read_with_names(self, repair_number: int) -> NamedSummary:
+        """Return the summary, and apart from it the subject and the title that it proposes."""
+        if _read_file(self._repair_number_file) != str(repair_number):
             return NamedSummary("", "", "")
         written = split_off_names(_read_file(self.file))
         said = split_off_names(_read_file(self._message_file))
         return NamedSummary(written.subject or said.subject, written.title or said.title, written.text or said.text)
 
-    def read_report(self, turn: int) -> AgentReport:
-        """Return the summary of ``turn`` with the decisions of all agents that did its work."""
-        if _read_file(self._turn_file) != str(turn):
+    def read_report(self, repair_number: int) -> AgentReport:
+        """Return the summary with the decisions of all agents that did its work."""
+        if _read_file(self._repair_number_file) != str(repair_number):
             return AgentReport((), "")
-        return read_agent_report(f"{_read_file(self._decisions_file)}\n\n{self.read_text(turn)}".strip())
+        return read_agent_report(f"{_read_file(self._decisions_file)}\n\n{self.read_text(repair_number)}".strip())
 
-    def read_reason_for_changed_tests(self, turn: int) -> str:
-        """Return why tests were changed in ``turn``, in the words of the last agent that has said so."""
-        if _read_file(self._turn_file) != str(turn):
+    def read_reason_for_changed_tests(self, repair_number: int) -> str:
+        """Return why tests were changed, in the words of the last agent that has said so."""
+        if _read_file(self._repair_number_file) != str(repair_number):
             return ""
-        return find_reason_for_changed_tests(self.read_text(turn)) or _read_file(self._reason_file)
+        return find_reason_for_changed_tests(self.read_text(repair_number)) or _read_file(self._reason_file)
 
 
 def _read_file(path: Path) -> str:

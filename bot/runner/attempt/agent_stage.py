@@ -126,14 +126,14 @@ class AgentStage:
     ) -> AttemptResult | None:
         """Return a result if the agent has replied or asked, or if it calls work finished that it has put aside."""
         has_finished = agent_exit.kind == "exited"
-        words = self._summary.read_text(self._job.turn)
+        words = self._summary.read_text(self._job.repair_number)
         if clean_words := self._clean_words(workspace, words):
             add_to_log(self._files.log, f"--- its summary:\n{clean_words}")
             self._files.update_attempt(last_words=clean_words)
         if has_finished:
             if returned := await self._return_shelved_work(workspace, words):
                 return returned
-            if self._job.turn and workspace.get_intent(self._job.turn).title:
+            if self._job.repair_number and workspace.get_intent(self._job.repair_number).title:
                 await self._claim.ensure_still_valid()
                 words = f"{words}\n\n{await apply_lone_title(self._parts, self._job, workspace, context)}".strip()
             if words and await self._has_left_remarks_unchanged(workspace):
@@ -175,7 +175,7 @@ class AgentStage:
         if agent_exit.kind == "crashed":
             detail = f"{agent_exit.detail}, and {result.detail}"
             return result._replace(ending=AgentAttemptEnding.CRASHED, detail=detail)
-        if is_idle and self._has_remarks and not self._summary.read_text(self._job.turn):
+        if is_idle and self._has_remarks and not self._summary.read_text(self._job.repair_number):
             # Plain output has what tools printed, so it is never posted. The next prompt has this detail.
             result = result._replace(detail=f"{result.detail}, and no answer was in the summary's file or marks")
         return await self._give_up(workspace, result) if must_ask else result
@@ -196,7 +196,7 @@ class AgentStage:
         if QUESTION_PREFIX in words and not self._has_remarks:
             return None  # The agent that gets the answer may still bring it back.
         # The last attempt uses up the return too, so that it costs no later remark a start.
-        if not await workspace.take_return_of_shelved_work(self._job.turn) or self._is_last_attempt:
+        if not await workspace.take_return_of_shelved_work(self._job.repair_number) or self._is_last_attempt:
             return None
         await self._claim.ensure_still_valid()
         return AttemptResult(AgentAttemptEnding.REFUSED, "work was left in a git stash or on another branch")
@@ -216,7 +216,7 @@ class AgentStage:
     def _is_answer_of_model(self, agent_exit: supervise.ProgramEnding) -> bool:
         """Return whether the agent's words show by themselves that it has reached its model."""
         is_in_asked_form = self._is_in_asked_form(agent_exit)
-        return not may_be_outage(self._summary.read_text(self._job.turn), is_in_asked_form=is_in_asked_form)
+        return not may_be_outage(self._summary.read_text(self._job.repair_number), is_in_asked_form=is_in_asked_form)
 
     def _has_finished_with_model(self, workspace: Workspace, agent_exit: supervise.ProgramEnding) -> bool:
         """Return whether the agent has reached its model and ended well, so that kept work counts as its own."""
@@ -257,7 +257,7 @@ class AgentStage:
         words = await add_unpublished_list(self._parts, self._job, workspace, self._refusals.add_note(words))
         reply = self._clean_words(workspace, words)
         self._files.update_attempt(before="", misses_edit=False, reply=reply, refused_calls=())
-        self._summary.begin_turn(self._job.turn)  # The reply must not become the summary of a merge too.
+        self._summary.begin(self._job.repair_number)  # The reply must not become the summary of a merge too.
         return await self.finish_reply(workspace, context)
 
     async def finish_reply(self, workspace: Workspace, context: ContextReport) -> AttemptResult:
@@ -281,7 +281,7 @@ class AgentStage:
         """Run the agent, and return how it ended. Until it has finished, the saved state says that it was
         interrupted.
         """
-        self._summary.begin_turn(self._job.turn, continues_work=workspace.has_unpublished_commit)
+        self._summary.begin(self._job.repair_number, continues_work=workspace.has_unpublished_commit)
         await record_task(self._job, workspace, context)
         new_failures = await self._tester.describe_persons_faults(workspace, set_up.surroundings)
         kept_paths = await workspace.list_kept_paths()

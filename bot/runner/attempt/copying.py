@@ -66,7 +66,7 @@ async def make_copy(
         paths_given_lf=outcome.paths_given_lf,
     )
     # A copied file is no litter, even if it has the name of an agent's own settings, or only other line ends.
-    await workspace.save_intent(replace(workspace.get_intent(job.turn), named_files=tuple(outcome.written)))
+    await workspace.save_intent(replace(workspace.get_intent(job.repair_number), named_files=tuple(outcome.written)))
     return None
 
 

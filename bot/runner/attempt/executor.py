@@ -206,7 +206,7 @@ class AttemptExecutor:
             saved = replace(saved, was_idle=False, last_words="", answer_on_files=None, refused_calls=())
         if result.ending is AgentAttemptEnding.PULL_REQUEST:
             saved.needs_workspace = bool(result.passed and result.passed.only_in_workspace)
-        self._files.save_attempt(replace(saved, unpushed_turn=self.job.turn if is_work_held_up else None))
+        self._files.save_attempt(replace(saved, unpushed_turn=self.job.repair_number if is_work_held_up else None))
 
     async def _run_stages(self) -> AttemptResult:
         """Prepare the workspace and run the agent, or skip the agent if the work only needs to be tested and pushed."""
@@ -252,9 +252,9 @@ class AttemptExecutor:
             conflicts = conflicts or await self._begin_with_revert(workspace)
             return await self._set_up_and_work(workspace, context_task, conflicts)
         except PlanBranchConflict:
-            if not job.turn:
+            if not job.repair_number:
                 # The work is finished. If others resolve its conflict with the base, it needs no agent.
-                self._files.update_attempt(unpushed_turn=job.turn)
+                self._files.update_attempt(unpushed_turn=job.repair_number)
             raise
         finally:
             await self._branch_lock.release()
@@ -273,7 +273,9 @@ class AttemptExecutor:
         """Run the script, unless its result for this very base only waits for its push or its pull request."""
         job = self.job
         is_unapproved = saved.awaits_approval and not job.approved_workflows
-        is_held_up = saved.unpushed_turn == job.turn and not (is_unapproved or saved.is_outdated(job.text_digest))
+        is_held_up = saved.unpushed_turn == job.repair_number and not (
+            is_unapproved or saved.is_outdated(job.text_digest)
+        )
         conflicts = await self._prepare_workspace(workspace, keeps_result=is_held_up)
         if workspace.has_started_over or (self._find_arrived_push(workspace) and not workspace.merges_base):
             self._adopt_earlier_push(workspace)
@@ -322,8 +324,8 @@ class AttemptExecutor:
         """Take over what the agent of an earlier push has said, since it may have run on another machine."""
         push = self._find_arrived_push(workspace)
         summary = self._parts.get_agent_summary(self.job)
-        if push and not summary.read_text(self.job.turn):
-            summary.begin_turn(self.job.turn)
+        if push and not summary.read_text(self.job.repair_number):
+            summary.begin(self.job.repair_number)
             summary.save_message(push.summary)
             # The push's own flag is also set for a repair that only merged the base.
             self._files.update_attempt(broke_off=push.proof.broke_off if push.proof else push.broke_off)
@@ -332,11 +334,11 @@ class AttemptExecutor:
         """Return whether finished work only waits for its push, or merging the base may be the whole repair."""
         if saved.is_outdated(self.job.text_digest):
             return False
-        if saved.awaits_approval and self.job.turn and not self.job.approved_workflows:
+        if saved.awaits_approval and self.job.repair_number and not self.job.approved_workflows:
             return False  # A new remark has ended the wait.
-        if saved.unpushed_turn == self.job.turn and not workspace.set_aside_location:
+        if saved.unpushed_turn == self.job.repair_number and not workspace.set_aside_location:
             return True
-        if not self.job.turn and self.job.number in workspace.joined_issues:
+        if not self.job.repair_number and self.job.number in workspace.joined_issues:
             return True
         if self._find_arrived_push(workspace):
             return True

@@ -13,14 +13,16 @@ from bot.runner_api.runs import RunnerJob
 
 async def record_task(job: RunnerJob, workspace: Workspace, context: ContextReport) -> None:
     """Record what people have asked for, before an agent starts. The names of work that it continues stay."""
-    intent = workspace.get_intent(job.turn) if workspace.has_unpublished_commit else WorkIntent(job.turn)
+    intent = (
+        workspace.get_intent(job.repair_number) if workspace.has_unpublished_commit else WorkIntent(job.repair_number)
+    )
     await workspace.save_intent(intent.add_words("\n".join(render_vouched_context(context))))
 
 
 async def record_summary(parts: RunnerParts, job: RunnerJob, workspace: Workspace) -> None:
     """Record what the agent has said, before its changes are collected."""
-    summary = parts.get_agent_summary(job).read_with_names(job.turn)
-    intent = workspace.get_intent(job.turn).add_words("\n".join(summary))
+    summary = parts.get_agent_summary(job).read_with_names(job.repair_number)
+    intent = workspace.get_intent(job.repair_number).add_words("\n".join(summary))
     subject = summary.subject or intent.subject
     await workspace.save_intent(replace(intent, subject=subject, title=summary.title or intent.title))
 
@@ -35,6 +37,6 @@ async def apply_lone_title(parts: RunnerParts, job: RunnerJob, workspace: Worksp
     if "checks-failed" in job.needs_repair:
         new = await find_new_title(parts, job, workspace, context)
         if new and new.is_allowed:
-            await workspace.save_intent(replace(workspace.get_intent(job.turn), restarts_checks=True))
+            await workspace.save_intent(replace(workspace.get_intent(job.repair_number), restarts_checks=True))
             return ""
     return await rename_pull(parts, job, workspace, context)

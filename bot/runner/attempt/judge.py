@@ -129,12 +129,12 @@ class WorkJudge:
         job = self._job
         self._claim.unpublished_work_path = str(workspace.path) if changes.edited or changes.problems else ""
         workspace.raise_for_problems(changes)
-        is_idle = bool(job.turn) and not (changes.edited or passed_before)
+        is_idle = bool(job.repair_number) and not (changes.edited or passed_before)
         has_work = bool(changes.files)
-        if job.joint and not job.turn:
+        if job.joint and not job.repair_number:
             # The files on the plan's branch may all be those of other issues.
             has_work = changes.edited or job.number in workspace.joined_issues
-        if job.turn and changes.edited and not (changes.files or job.issue_to_revert):
+        if job.repair_number and changes.edited and not (changes.files or job.issue_to_revert):
             await self._claim.ensure_still_valid()
             return await self._ask_about_undone_pull(workspace)
         if not has_work or (is_idle and not (may_merge and workspace.merges_base)):
@@ -151,7 +151,7 @@ class WorkJudge:
         """Return whether a fetch before the checks can save work. The push fetches the branch in any case."""
         profile = self._parts.profile
         is_checked = profile.reviewer_profile or profile.test_commands_for(self._job.repository)
-        return bool(is_checked or self._job.turn or not profile.script)
+        return bool(is_checked or self._job.repair_number or not profile.script)
 
     async def _ask_about_undone_pull(self, workspace: Workspace) -> AttemptResult:
         """Ask the person about a repair that leaves nothing to merge. The next agent starts from the branch again."""
@@ -274,7 +274,7 @@ class WorkJudge:
     def _repeats_idle_push(self, workspace: Workspace, changes: CheckedChanges) -> bool:
         """Return whether this repair has no change or reply to add to an earlier push that answered no request."""
         push = self._job.earlier_push
-        if not (self._job.turn and push and push.broke_off and push.commit == workspace.published_commit):
+        if not (self._job.repair_number and push and push.broke_off and push.commit == workspace.published_commit):
             return False
         return not (changes.edited or self._files.read_saved_attempt().reply)
 

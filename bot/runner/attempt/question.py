@@ -32,7 +32,7 @@ async def find_question(summary: str, job: RunnerJob, workspace: Workspace, *, h
     # An agent also calls an issue done if it finds the work of an earlier attempt, which must be published.
     changes = await workspace.collect_changes()
     is_pushed = job.number in workspace.joined_issues if job.joint else bool(changes.files)
-    has_work = changes.edited or changes.problems or (is_pushed and not job.turn)
+    has_work = changes.edited or changes.problems or (is_pushed and not job.repair_number)
     return "" if has_work else report
 
 

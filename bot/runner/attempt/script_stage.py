@@ -82,7 +82,7 @@ class ScriptStage:
         summary = self._parts.get_agent_summary(job)
         self._claim.progress.dollars = 0
         await self._claim.ensure_still_valid()
-        summary.begin_turn(job.turn)
+        summary.begin(job.repair_number)
         await record_task(job, workspace, context)
         self._files.update_attempt(is_announced=False, text_digest=job.text_digest, misses_edit=False)
         self._claim.begin_stage("agent", "working")

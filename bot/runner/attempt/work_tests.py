@@ -262,12 +262,12 @@ class WorkTester:
         """Return the result of acceptable work, together with what the earlier tests say."""
         only_in_workspace = extra_runs.workspace_job is not None
         # On a plan's branch, what earlier issues have mended is not this one's merit.
-        tip = self._find_branch_tip(extra_runs.workspace) if self._job.joint and not self._job.turn else None
+        tip = self._find_branch_tip(extra_runs.workspace) if self._job.joint and not self._job.repair_number else None
         start = None if only_in_workspace else await self._recall_start(extra_runs.workspace, tip)
         check = await self._check_earlier_tests(judgement.run, extra_runs)
         if check and check.changed_files and not check.agent_reason:
             summary = self._parts.get_agent_summary(self._job)
-            check = replace(check, agent_reason=summary.read_reason_for_changed_tests(self._job.turn))
+            check = replace(check, agent_reason=summary.read_reason_for_changed_tests(self._job.repair_number))
         proof = CommitProof(
             earlier_tests=check,
             test_output=judgement.run.output,
@@ -297,7 +297,7 @@ class WorkTester:
         push = job.earlier_push if job.earlier_push and job.earlier_push.commit == commit else None
         if push and push.proof and push.proof.earlier_tests:
             return push.proof.earlier_tests
-        if job.turn and not push:
+        if job.repair_number and not push:
             return None
         is_tested = commit == workspace.commit  # Other issues may have joined since.
         report = report if is_tested or report.had_no_test else RunReport()

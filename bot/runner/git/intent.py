@@ -17,9 +17,10 @@ _LINE_ENDS_PATTERN = re.compile(
 
 @dataclass(frozen=True, slots=True)
 class WorkIntent:
-    """What was said about the work of one turn. Its texts are as the agent wrote them."""
+    """What was said about the first work, or about one repair. Its texts are as the agent wrote them."""
 
     turn: int = 0
+    """The number of the repair, or 0 for the first work. The name is stored on the runner's disk."""
     subject: str = ""
     """The subject for the commit: from the agent's summary, or else from its first own commit."""
     title: str = ""

@@ -45,13 +45,13 @@ class UnpublishedLedger:
         self.shelved = {commit: {} for commit in self.shelved}
         self.returned_turn = None
 
-    def take_return(self, turn: int) -> bool:
-        """Return whether shelved work goes back to the agent now. It does so once, and only once in a turn."""
+    def take_return(self, repair_number: int) -> bool:
+        """Return whether shelved work goes back to the agent now. It does so once, and only once per repair."""
         commits = {commit for commit, missing in self.shelved.items() if missing} - self.returned_commits
         self.returned_commits |= commits
-        if not commits or self.returned_turn == turn:
+        if not commits or self.returned_turn == repair_number:
             return False
-        self.returned_turn = turn
+        self.returned_turn = repair_number
         return True
 
     def list_changes(

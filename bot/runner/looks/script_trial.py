@@ -49,7 +49,7 @@ class ScriptTrials:
             job = await self._set_up(trial, job)
             installed = await (await trial.open_tree()).list_untracked("--ignored")
         summary = SummaryStore(job.folder)
-        summary.begin_turn(0)
+        summary.begin(0)
         progress = ProgramProgress()
         self._runs.append(progress)
         ending = await supervise.run_agent(job, "", progress)

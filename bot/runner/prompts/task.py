@@ -209,7 +209,7 @@ class AttemptSituation:
     item: str
     base: str
     """The branch into which the work goes."""
-    turn: bool = False
+    is_repair: bool = False
     """Whether the attempt repairs an existing pull request."""
     has_remarks: bool = False
     """Whether somebody's request, with or without words, is a cause of that repair."""
@@ -270,7 +270,7 @@ def render_prompt(situation: AttemptSituation, context: ContextReport) -> str:
         begins=SUMMARY_START_MARKER,
         ends=SUMMARY_END_MARKER,
         names=describe_names(
-            is_repair=situation.turn, is_joint=situation.is_joint, keeps_title=situation.is_persons_pull
+            is_repair=situation.is_repair, is_joint=situation.is_joint, keeps_title=situation.is_persons_pull
         ),
     )
     noise = NoiseFilter()
@@ -282,7 +282,7 @@ def render_prompt(situation: AttemptSituation, context: ContextReport) -> str:
             *_render_request_sections(context, has_remarks=situation.has_remarks),
             *(_render_findings_section(context) if situation.has_remarks else ()),
             *_render_workspace_sections(situation),
-            *(_render_own_work_section(context) if situation.turn else ()),
+            *(_render_own_work_section(context) if situation.is_repair else ()),
             *_render_background_sections(context, noise),
         )
     )
@@ -293,13 +293,13 @@ def _describe_goal(situation: AttemptSituation) -> str:
         return _PERSONS_PULL_GOAL
     if situation.has_remarks:
         return _REMARK_GOAL
-    return _REPAIR_GOAL if situation.turn else _NEW_WORK_GOAL
+    return _REPAIR_GOAL if situation.is_repair else _NEW_WORK_GOAL
 
 
 def _describe_summary_scope(situation: AttemptSituation) -> str:
     if situation.is_persons_pull:
         return _SCOPE_OF_PERSONS_PULL
-    return _SCOPE_OF_REPAIR if situation.turn else _SCOPE_OF_NEW_WORK
+    return _SCOPE_OF_REPAIR if situation.is_repair else _SCOPE_OF_NEW_WORK
 
 
 def _describe_tests(situation: AttemptSituation) -> str:

@@ -39,7 +39,7 @@ def build_commit_message(parts: RunnerParts, job: RunnerJob, workspace: Workspac
 
 
 def _read_title_and_subject(parts: RunnerParts, job: RunnerJob, workspace: Workspace) -> tuple[str, str]:
-    intent = workspace.get_intent(job.turn)
+    intent = workspace.get_intent(job.repair_number)
     clean = partial(sanitize_text, parts, job, workspace)
     return clean(intent.title), clean(intent.subject)
 
@@ -56,9 +56,9 @@ async def open_or_update_pull(
         return PullRequest(job.number, "open", base=workspace.base)
     secrets = parts.gather_secrets(job)
     issue = _mask_text(secrets, context.get("text") or "")
-    template = "" if job.turn else _mask_text(secrets, await workspace.read_pull_template())
+    template = "" if job.repair_number else _mask_text(secrets, await workspace.read_pull_template())
     title = render_pull_title(_mask_title(parts, job), *_read_title_and_subject(parts, job, workspace))
-    if job.joint and not job.turn:
+    if job.joint and not job.repair_number:
         frame = mark_own_title(render_joint_pull_footer(job, template), title)
         joined = await read_joined_issues(parts, workspace)
         await joined.wait_for_previous_section(parts.pulls, workspace)
@@ -97,7 +97,7 @@ async def _describe_redone_work(parts: RunnerParts, job: RunnerJob, report: Repo
 
 def keep_report(parts: RunnerParts, job: RunnerJob, context: ContextReport, report: Report) -> None:
     """Save ``report`` if it is to become a section or a comment. Call it before the push."""
-    is_needed = has_news(job, report) if job.turn else job.joint is not None
+    is_needed = has_news(job, report) if job.repair_number else job.joint is not None
     if is_needed:
         issue = _mask_text(parts.gather_secrets(job), context.get("text") or "")
         public_job = replace(_mask_title(parts, job), issue_token="", joint=None)
@@ -144,7 +144,7 @@ def build_report(
     return Report(
         profile=parts.profile.name,
         is_script=parts.profile.script,
-        summary=clean(parts.get_agent_summary(job).read_report(job.turn).to_text()),
+        summary=clean(parts.get_agent_summary(job).read_report(job.repair_number).to_text()),
         tests=[*map(format_command, commands)],
         stand_ins=tuple(f"{row.sibling.repository} {row.sibling.commit[:12]}" for row in stand_ins),
         only_in_workspace=only_in_workspace,

@@ -152,7 +152,7 @@ def _list_commits(job: RunnerJob, report: Report) -> list[JudgedCommit]:
         commit=report.commit,
         proof=report.proof,
         has_test_command=bool(report.tests),
-        is_repair=bool(job.turn),
+        is_repair=bool(job.repair_number),
         broke_off=report.proof.broke_off,
         only_in_workspace=report.only_in_workspace,
         weakens_tests=report.proof.fails_earlier_tests,
@@ -176,7 +176,7 @@ def render_report_marker(job: RunnerJob, report: Report) -> str:
     # JSON does not tell lists from tuples, so a report keeps its marker when it is read from disk.
     # The empty lists keep the markers of earlier releases, which had two more fields.
     caveats = (report.proof.broke_off, report.stand_ins, report.only_in_workspace)
-    fields = (job.turn, report.profile, report.summary, report.tests, (), *caveats, ())
+    fields = (job.repair_number, report.profile, report.summary, report.tests, (), *caveats, ())
     return render_agent_mark(hash_text(json.dumps(fields)))
 
 

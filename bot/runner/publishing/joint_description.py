@@ -93,7 +93,7 @@ async def read_joined_issues(parts: RunnerParts, workspace: Workspace) -> Joined
 
 
 async def _find_report(parts: RunnerParts, workspace: Workspace, number: int) -> SavedReport | None:
-    saved = read_report(locate_report(parts.folder, f"{workspace.ref.repo}#{number}", turn=0))
+    saved = read_report(locate_report(parts.folder, f"{workspace.ref.repo}#{number}", repair_number=0))
     clone = parts.workspaces.get_clone(workspace.remote)
     with suppress(GitFailed):  # A new clone lacks a commit that was never pushed.
         if saved and await clone.is_ancestor(saved.commit, workspace.joined_issues[number]):

@@ -80,7 +80,7 @@ def render_commit_subject(job: RunnerJob, subject: str = "") -> str:
     """Return the agent's ``subject``, or else one with the issue's title. A revert has that of its plan."""
     if cleaned := clean_name(subject):
         return cleaned
-    if not job.turn:
+    if not job.repair_number:
         # The issue of a revert has only numbers in its title, while its plan quotes the title of the reverted work.
         return (_render_plan_title(job) if job.revert else "") or render_issue_title(job)
     return f"{_TEXTS[Language(job.language)].repair_subject(reasons=job.needs_repair)} {render_issue_title(job)}"

@@ -28,8 +28,8 @@ async def find_new_title(
     parts: RunnerParts, job: RunnerJob, workspace: Workspace, context: ContextReport
 ) -> NewTitle | None:
     """Return the title that this attempt proposes, if it is new. Raises Outage."""
-    title = clean_name(sanitize_text(parts, job, workspace, workspace.get_intent(job.turn).title))
-    number = job.pull_request if job.turn else job.joint and job.joint.pull_request
+    title = clean_name(sanitize_text(parts, job, workspace, workspace.get_intent(job.repair_number).title))
+    number = job.pull_request if job.repair_number else job.joint and job.joint.pull_request
     if not (title and number) or job.is_persons_pull:
         return None
     pull = IssueRef(workspace.ref.repo, number)

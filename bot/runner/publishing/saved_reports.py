@@ -43,12 +43,12 @@ class SavedReport:
     issue_text: str
 
 
-def locate_report(folder: Folder, item: str, turn: int) -> Path:
-    return folder.get_issue_files(item).get_report_path(turn)
+def locate_report(folder: Folder, item: str, repair_number: int) -> Path:
+    return folder.get_issue_files(item).get_report_path(repair_number)
 
 
 def save_report(folder: Folder, saved: SavedReport) -> None:
-    locate_report(folder, saved.job.item, saved.job.turn).write_bytes(to_plain_json(saved))
+    locate_report(folder, saved.job.item, saved.job.repair_number).write_bytes(to_plain_json(saved))
 
 
 def read_report(path: Path) -> SavedReport | None:
@@ -76,7 +76,7 @@ async def post_report(
     if is_worth_comment(job, report):
         comment = render_update_comment(job, report)
         await post_comment_once(parts.pulls.github, pull, comment, render_report_marker(job, report))
-    remove_file(locate_report(parts.folder, job.item, job.turn))
+    remove_file(locate_report(parts.folder, job.item, job.repair_number))
 
 
 async def post_overdue_reports(parts: RunnerParts) -> None:
@@ -97,4 +97,4 @@ async def _post_if_pushed(parts: RunnerParts, saved: SavedReport, age_seconds: f
         is_newest = await parts.pulls.has_head(pull, saved.commit)
         await post_report(parts, job, saved.report, pull, is_newest=is_newest)
     elif age_seconds > MAX_PUSH_SECONDS:
-        remove_file(locate_report(parts.folder, job.item, job.turn))
+        remove_file(locate_report(parts.folder, job.item, job.repair_number))

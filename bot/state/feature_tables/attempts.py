@@ -5,6 +5,7 @@
 
 from collections.abc import Callable
 from enum import StrEnum
+from types import MappingProxyType
 
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId, TextId
@@ -17,7 +18,7 @@ from bot.state.tables import FeatureTable, prefer_new_item_row
 
 MICROS_PER_DOLLAR = 1_000_000
 """The number of cost units in a dollar. Costs are whole millionths of a dollar."""
-MAX_REPAIR_TURNS = 2
+MAX_REPAIRS = 2
 """After this many failed repairs of its pull request, an agent run asks a person."""
 MAX_ATTEMPTS_KEPT = 20
 """How many attempts are kept for one issue."""
@@ -32,12 +33,14 @@ LimitSettings = tuple[tuple[str, int], ...]
 
 @dataclass(frozen=True, slots=True)
 class Usage:
-    """How many attempts, repair turns, time and money agents have used."""
+    """How many attempts, repairs, time and money agents have used."""
+
+    STORED_NAMES = MappingProxyType({"repairs": "turns"})
 
     attempts: int = 0
     """The number of attempts that count against a limit."""
-    turns: int = 0
-    """The number of repair turns that count against a limit."""
+    repairs: int = 0
+    """The number of repairs that count against a limit."""
     time: int = 0
     """The time during which an agent was running, in milliseconds."""
     cost: int = 0
@@ -52,7 +55,7 @@ class Usage:
     def __add__(self, other: Usage) -> Usage:
         return Usage(
             self.attempts + other.attempts,
-            self.turns + other.turns,
+            self.repairs + other.repairs,
             self.time + other.time,
             self.cost + other.cost,
             self.review_time + other.review_time,
@@ -148,7 +151,7 @@ class AgentAttempt:
     """One attempt of a runner's agent to solve an issue, or to repair its pull request."""
 
     number: int
-    """The attempt's position among those of its issue, counted from 1, including repair turns."""
+    """The attempt's position among those of its issue, counted from 1, including repairs."""
     profile: str
     slot: str
     """The runner's slot that the attempt ran in, as ``RUNNER-N``."""
@@ -158,7 +161,7 @@ class AgentAttempt:
     """The token of the attempt's claim."""
     began: Instant
     repairs: tuple[str, ...] = ()
-    """The flaws that the attempt is to repair. If there are any, the attempt is a repair turn."""
+    """The flaws that the attempt is to repair. If there are any, the attempt is a repair."""
     ending: AgentAttemptEnding | None = None
     """How the attempt ended, or None while it runs. ``time`` and ``cost`` are set together with it."""
     ended: Instant | None = None
@@ -173,7 +176,7 @@ class AgentAttempt:
     reviews: tuple[ReviewCharge, ...] = ()
     """The reviews that have ended. They are not part of ``time`` and ``cost``."""
     triggers: tuple[RepairTrigger, ...] = ()
-    """What a repair turn was started for."""
+    """What a repair was started for."""
     reply: TextId | None = None
     """The agent's reply to the remarks in ``triggers``, if it changed nothing for them."""
 
@@ -182,7 +185,7 @@ class InterventionReason(StrEnum):
     """The reasons why no runner takes an issue until a person acts."""
 
     ATTEMPTS = "attempts"
-    TURNS = "turns"
+    REPAIRS = "turns"
     MINUTES = "minutes"
     DOLLARS = "dollars"
     WORKFLOW_FILES = "workflow-files"
@@ -232,15 +235,15 @@ class Run:
             return replace(self, used=change(self.used))
         return replace(self, used_by_others=tuple((others | {profile: change(others[profile])}).items()))
 
-    def recount_turns(self, turns: int) -> Run:
-        """Return the run with only ``turns`` repairs counted, since the others succeeded or a person asked anew."""
-        others = tuple((name, replace(use, turns=min(use.turns, turns))) for name, use in self.used_by_others)
-        return replace(self, used=replace(self.used, turns=turns), used_by_others=others)
+    def recount_repairs(self, repairs: int) -> Run:
+        """Return the run with only that many ``repairs`` counted, since the others succeeded or a person asked anew."""
+        others = tuple((name, replace(use, repairs=min(use.repairs, repairs))) for name, use in self.used_by_others)
+        return replace(self, used=replace(self.used, repairs=repairs), used_by_others=others)
 
     @property
-    def most_turns_used(self) -> int:
+    def most_repairs_used(self) -> int:
         """The largest number of repairs that counts against one profile."""
-        return max([self.used.turns, *(use.turns for _, use in self.used_by_others)])
+        return max([self.used.repairs, *(use.repairs for _, use in self.used_by_others)])
 
     @property
     def is_running(self) -> bool:
@@ -251,9 +254,9 @@ class Run:
         return self.is_scripted and bool(self.attempts) and self.attempts[-1].ending in FAILURES_OF_WORK
 
     @property
-    def max_repair_turns(self) -> int:
+    def max_repairs(self) -> int:
         """The number of repairs after which a person is asked."""
-        return 1 if self.has_script_failed else MAX_REPAIR_TURNS
+        return 1 if self.has_script_failed else MAX_REPAIRS
 
     @property
     def waits_for_publishing(self) -> bool:
@@ -268,6 +271,8 @@ class Run:
 @dataclass(frozen=True, slots=True)
 class AttemptBooking:
     """A running attempt as it is booked on its profile's account, with its usage so far and its allowance."""
+
+    STORED_NAMES = MappingProxyType({"is_repair": "turn"})
 
     item: IssueId
     token: Index
@@ -286,8 +291,8 @@ class AttemptBooking:
     """The time that the attempt is allowed to use."""
     most_cost: int | None = None
     """The cost that the attempt is allowed to reach."""
-    turn: bool = False
-    """Whether the attempt is a repair turn."""
+    is_repair: bool = False
+    """Whether the attempt is a repair."""
     declared: LimitSettings = ()
     """The limits that the profile's file sets on the runner's machine."""
     earlier_cost: int | None = None
@@ -306,8 +311,8 @@ class AttemptBooking:
 
     @property
     def usage(self) -> Usage:
-        """What the attempt has used so far, counting itself as one attempt or one turn."""
-        return Usage(int(not self.turn), int(self.turn), self.time, self.cost or 0)
+        """What the attempt has used so far, counting itself as one attempt or one repair."""
+        return Usage(int(not self.is_repair), int(self.is_repair), self.time, self.cost or 0)
 
 
 @dataclass(frozen=True, slots=True)

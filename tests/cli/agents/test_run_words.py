@@ -24,7 +24,7 @@ def test_run_status_uses_the_words_of_the_comment(ending, repairs, words):
         profile="kilo",
         slot=None,
         attempts=1,
-        turns=repairs,
+        repairs=repairs,
         seconds=1,
         dollars=0,
         ending=AgentAttemptEnding(ending),

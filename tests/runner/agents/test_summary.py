@@ -58,7 +58,7 @@ async def test_plain_output_is_used_as_summary_only_between_the_summary_markers(
     job = build_agent_job(
         tmp_path, command=build_python_command(f"import sys; print(sys.stdin.read()); print({printed!r})")
     )
-    SummaryStore(job.folder).begin_turn(0)
+    SummaryStore(job.folder).begin(0)
     issue = {"text": "BEGIN SUMMARY\nFrom the issue.\nEND SUMMARY"}
 
     await run_agent(job, render_prompt(AttemptSituation("acme/api#1", "main"), issue), ProgramProgress())
@@ -69,7 +69,7 @@ async def test_plain_output_is_used_as_summary_only_between_the_summary_markers(
 @pytest.fixture
 def summary(tmp_path: Path) -> SummaryStore:
     summary = SummaryStore(tmp_path)
-    summary.begin_turn(0)
+    summary.begin(0)
     summary.file.parent.mkdir()
     summary.save_message("Bye.")
     return summary
@@ -88,7 +88,7 @@ def test_summary_is_not_reused_for_a_later_turn_or_attempt(summary: SummaryStore
     summary.file.write_text("Done.", "utf-8")
 
     assert summary.read_text(1) == ""
-    summary.begin_turn(0)
+    summary.begin(0)
     assert summary.read_text(0) == ""
 
 
@@ -107,8 +107,8 @@ def test_prompt_asks_for_a_default_in_the_language_of_the_repository(language, w
 @pytest.mark.parametrize(("turn", "continues_work", "kept"), [(0, True, ("Cents.",)), (0, False, ()), (1, True, ())])
 def test_decisions_stay_only_with_the_work_that_has_them(tmp_path, turn, continues_work, kept):
     store = SummaryStore(tmp_path / "issue")
-    store.begin_turn(0)
+    store.begin(0)
     store.save_message("Rounded.\nDECISION: Cents.")
-    store.begin_turn(turn, continues_work=continues_work)
+    store.begin(turn, continues_work=continues_work)
     store.save_message("Resolved.")
     assert store.read_report(turn) == (kept, "Resolved.")

@@ -19,7 +19,7 @@ TIME_LIMIT_TOLERANCE_S = 1.0
 """The seconds by which one agent process may exceed a time limit, since ecos must first notice it and end the
 processes.
 """
-MAX_REPAIR_TURNS = 2
+MAX_REPAIRS = 2
 
 
 @dataclass(frozen=True)
@@ -70,7 +70,7 @@ def find_processes_in_folder(folder: Path) -> dict[int, str]:
 
 def find_limit_violations(processes: list[Start], limits: Mapping[str, float]) -> Iterator[str]:
     """Yield a message for each limit that the agents exceeded: attempts, minutes, dollars, concurrency or
-    repair turns.
+    repairs.
     """
     groups = {
         item: [process for process in processes if process.item == item]
@@ -102,7 +102,7 @@ def find_limit_violations(processes: list[Start], limits: Mapping[str, float]) -
         repositories = Counter(item.partition("#")[0] for item in concurrent_items)
         if max(repositories.values()) > limits["slots_per_repository"]:
             yield f"too many agents in one repository: {concurrent_items}"
-        if current.turn > MAX_REPAIR_TURNS:
+        if current.turn > MAX_REPAIRS:
             yield f"{current.item} had turn {current.turn}"
 
 

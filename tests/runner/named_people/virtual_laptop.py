@@ -122,7 +122,9 @@ class VirtualLaptop:
         if self._call(CheckWords(PROFILE, self._describe_people(), job.item, job.text_digest)):
             self._call(runs.End(PROFILE, job.token, AgentAttemptEnding.STOPPED))
             return None
-        situation = AttemptSituation(job.item, "main", turn=bool(job.turn), has_remarks=bool(job.turn))
+        situation = AttemptSituation(
+            job.item, "main", is_repair=bool(job.repair_number), has_remarks=bool(job.repair_number)
+        )
         pull = job.pull_request and issue_named(self.world.store, f"{API}#{job.pull_request}")
         files = self._read_files(pull.branch.head) if pull else []
         run = Run("agent", find_markers(render_prompt(situation, context), *files), job.item)

@@ -25,7 +25,7 @@ MENDED = Report(
     proof=CommitProof(review=ModelReview("judge")),
     tests=["new"],
 )
-REPAIR = replace(JOB, turn=1, judged_commits=(JudgedCommit(1, FIRST.commit, OBJECTING),))
+REPAIR = replace(JOB, repair_number=1, judged_commits=(JudgedCommit(1, FIRST.commit, OBJECTING),))
 DESCRIPTION = render_pull_description(JOB, FIRST)
 
 

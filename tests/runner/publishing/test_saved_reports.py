@@ -11,7 +11,9 @@ from bot.runner.publishing.description import Report, render_report_marker
 from bot.runner.publishing.saved_reports import SavedReport, locate_report, read_report, save_report
 from bot.runner_api.runs import RunnerJob
 
-JOB = RunnerJob(item="acme/api#1", repository="acme/api", number=1, title="", url="", language="en", attempt=2, turn=1)
+JOB = RunnerJob(
+    item="acme/api#1", repository="acme/api", number=1, title="", url="", language="en", attempt=2, repair_number=1
+)
 RELEASED_REPORT = {"profile": "claude", "summary": "Rounded.", "tests": ["make"], "broke_off": True}
 RELEASED_MARKER = "<!-- ecos-run:agent 20e215a3ab7cfa04895c -->"
 """What the release ``ad2be073`` wrote for that report."""
@@ -47,4 +49,6 @@ def test_saved_report_is_read_whole(tmp_path):
 
     save_report(folder, SavedReport(JOB, "head", report, "The issue."))
 
-    assert read_report(locate_report(folder, JOB.item, JOB.turn)) == SavedReport(JOB, "head", report, "The issue.")
+    assert read_report(locate_report(folder, JOB.item, JOB.repair_number)) == SavedReport(
+        JOB, "head", report, "The issue."
+    )

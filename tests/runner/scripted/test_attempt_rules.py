@@ -29,7 +29,7 @@ from tests.runner.scripted.repository import TOKEN, returning
 
 pytestmark = pytest.mark.anyio
 PLAN = JointBranchTarget(branch="ecos/plan")
-KINDS_OF_JOB = {"first": {}, "repair": {"turn": 1}, "joint": {"joint": PLAN}, "last": {"is_last": True}}
+KINDS_OF_JOB = {"first": {}, "repair": {"repair_number": 1}, "joint": {"joint": PLAN}, "last": {"is_last": True}}
 TESTS_FIRST = {"tests_first": True}
 WEAKENED = EarlierTestsCheck(EarlierTestsOutcome.FAIL)
 
@@ -168,7 +168,7 @@ async def test_repair_must_keep_what_passes_on_its_branch_or_before_its_plan(
     repository.add_library()
     attempt.workspace.begin_at("tip", is_behind=is_behind)
 
-    await attempt.run("work", turn=1, **job)
+    await attempt.run("work", repair_number=1, **job)
 
     assert bool(attempt.workspace.pushes) is is_pushed
 
@@ -258,9 +258,9 @@ async def test_work_is_called_broken_off_if_only_an_earlier_agent_has_finished(a
 
 async def test_merge_of_the_base_is_not_called_broken_off_after_an_agent_that_left_no_work(attempt):
     attempt.workspace.begin_at("tip", is_behind=True)
-    await attempt.run("- crashed", turn=1, needs_repair=("checks-failed",))
+    await attempt.run("- crashed", repair_number=1, needs_repair=("checks-failed",))
 
-    result = await attempt.run(token=11, turn=1, needs_repair=("conflicts",))
+    result = await attempt.run(token=11, repair_number=1, needs_repair=("conflicts",))
 
     assert (result.ending, attempt.ended.broke_off) == ("pull-request", False)
 
@@ -304,7 +304,7 @@ async def test_repair_needs_no_agent_if_a_merge_or_a_test_is_enough(
 ):
     attempt.workspace.begin_at("tip", is_behind=is_behind)
 
-    result = await attempt.run(*turns, turn=1, needs_repair=reasons)
+    result = await attempt.run(*turns, repair_number=1, needs_repair=reasons)
 
     assert (result.ending, attempt.workspace.pushes) == (ending, pushes)
     if pushes:
@@ -316,10 +316,10 @@ async def test_repair_needs_no_agent_if_a_merge_or_a_test_is_enough(
 async def test_repair_with_a_conflict_or_a_failed_retest_goes_to_the_agent(attempt, repository):
     attempt.workspace.begin_at("tip", is_behind=True)
     repository.runs = {"merge": "+a -b"}
-    await attempt.run("work", turn=1, needs_repair=("dependency-changed",))
+    await attempt.run("work", repair_number=1, needs_repair=("dependency-changed",))
 
     attempt.workspace.record.conflicts = {"a.py": None}
-    await attempt.run("resolved", token=11, turn=2, needs_repair=("conflicts",))
+    await attempt.run("resolved", token=11, repair_number=2, needs_repair=("conflicts",))
 
     assert attempt.workspace.pushes == ["work", "resolved"]
 
@@ -328,7 +328,7 @@ async def test_revert_is_not_called_a_clean_merge(attempt, monkeypatch):
     monkeypatch.setattr(StartFinder, "remove_issue", returning("base"))
     attempt.workspace.begin_at("tip", is_behind=True)
 
-    result = await attempt.run("-", turn=1, issue_to_revert=3, repairs_whole_pull=True)
+    result = await attempt.run("-", repair_number=1, issue_to_revert=3, repairs_whole_pull=True)
 
     assert (result.delivered.proof.merged_onto, attempt.workspace.repairs_whole_pull) == ("", True)
 
@@ -359,7 +359,7 @@ async def test_earlier_push_that_answered_no_request_still_answers_none_and_brok
     attempt.workspace.begin_at("tip")
     push = EarlierPush(commit="tip", broke_off=True, proof=proof)
 
-    result = await attempt.run(turn=1, needs_repair=("changes-requested",), earlier_push=push)
+    result = await attempt.run(repair_number=1, needs_repair=("changes-requested",), earlier_push=push)
 
     assert (attempt.ended.broke_off, result.delivered.proof.broke_off) == (True, broke_off)
 
@@ -402,7 +402,7 @@ async def test_published_and_saved_reports_have_no_secret(attempt, repository):
     attempt.workspace.record.unpublished.note_undone([f"../core/{TOKEN}"], UnpublishedReason.OTHER_REPOSITORY)
     hidden = f"{TOKEN[:5]}\N{ZERO WIDTH SPACE}{TOKEN[5:]}"
 
-    result = await attempt.run(f"work exited {hidden}", turn=1, title=TOKEN, issue_token="of-the-issue-7c41d")
+    result = await attempt.run(f"work exited {hidden}", repair_number=1, title=TOKEN, issue_token="of-the-issue-7c41d")
 
     saved = locate_report(repository.parts.folder, ITEM, 1).read_text("utf-8")
     assert result.delivered.summary == "***"

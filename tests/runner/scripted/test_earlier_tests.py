@@ -12,7 +12,7 @@ from bot.toolchains.earlier_suite.lost_tests import WrittenTest
 from tests.runner.scripted.repository import returning
 
 pytestmark = pytest.mark.anyio
-REPAIR = {"turn": 1}
+REPAIR = {"repair_number": 1}
 JOINT = {"joint": JointBranchTarget(branch="ecos/plan")}
 BREAKS_TEST_OF_BASE = {"base on work": "+a -b", "base on tip": "+a +b"}
 
@@ -77,7 +77,7 @@ async def test_repair_ends_a_warning_only_if_the_tests_from_before_it_pass(attem
     attempt.repository.starts["weak"] = ["strong"]
     runs = {"strong on work": earlier, "strong on weak": "+a -b", "weak on work": "+a -b"}
 
-    check = await check_work(attempt, runs, ["weak"], turn=1, weakening_commits=("weak",))
+    check = await check_work(attempt, runs, ["weak"], repair_number=1, weakening_commits=("weak",))
 
     assert (check.restored_commits, check.outcome) == (restored, outcome)
 
@@ -102,14 +102,14 @@ async def test_repair_ends_a_warning_about_a_lost_test_only_by_bringing_it_back(
     attempt.repository.starts["weak"] = ["strong"]
     runs = {"work": "+a +c", "strong on work": "+a +b", "strong on weak": on_weak}
 
-    check = await check_work(attempt, runs, ["weak"], turn=1, weakening_commits=("weak",))
+    check = await check_work(attempt, runs, ["weak"], repair_number=1, weakening_commits=("weak",))
 
     assert (check.restored_commits, check.lost_tests) == (restored, lost)
 
 
 async def test_tests_of_a_dropped_issue_are_not_missed(attempt, monkeypatch):
     monkeypatch.setattr(StartFinder, "remove_issue", returning("base"))
-    check = await check_work(attempt, {"tip on work": "+a -b"}, ["tip"], turn=1, issue_to_revert=3)
+    check = await check_work(attempt, {"tip on work": "+a -b"}, ["tip"], repair_number=1, issue_to_revert=3)
     assert check.outcome == "not-needed"
 
 

@@ -52,7 +52,7 @@ async def test_review_and_files_have_one_round_each(attempt, repository, turns, 
 async def test_fault_that_was_published_earlier_gets_no_second_round(attempt):
     earlier = JudgedCommit(1, "abc", CommitProof(files=build_check("a.json")))
 
-    result = await attempt.run("broken", turn=1, judged_commits=(earlier,))
+    result = await attempt.run("broken", repair_number=1, judged_commits=(earlier,))
 
     assert result.delivered.proof.files.broken_count == 1
 

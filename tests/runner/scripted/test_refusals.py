@@ -15,7 +15,7 @@ pytestmark = pytest.mark.anyio
 
 CALL = "Write ./.pre-commit-config.yaml"
 CAUSE = f"The agent was refused a permission: `{CALL}`."
-REMARK = {"turn": 1, "needs_repair": ("repair-requested",)}
+REMARK = {"repair_number": 1, "needs_repair": ("repair-requested",)}
 REFUSED_COMMIT = JudgedCommit(1, "tip", CommitProof(refused_calls=(CALL,)))
 
 
@@ -119,7 +119,7 @@ async def test_only_a_repair_that_a_person_asked_for_lifts_the_doubt(attempt, re
     attempt.workspace.begin_at("tip")
     attempt.refused_calls = refused_now
 
-    result = await attempt.run("work", turn=1, needs_repair=(reason,), judged_commits=(REFUSED_COMMIT,))
+    result = await attempt.run("work", repair_number=1, needs_repair=(reason,), judged_commits=(REFUSED_COMMIT,))
 
     assert get_refused_calls([REFUSED_COMMIT, JudgedCommit(1, "work", result.delivered.proof)]) == remaining
 

@@ -49,7 +49,7 @@ async def test_only_a_finished_and_passing_mend_is_pushed_and_always_with_the_re
     repository.runs = {"red": "+a -b"}
     attempt.reviews = [*reviews]
 
-    result = await attempt.run("work", *mends, turn=turn)
+    result = await attempt.run("work", *mends, repair_number=turn)
 
     assert (attempt.workspace.pushes, describe_review(result), attempt.reviews) == ([pushed], published, [])
     assert result.delivered.proof.review.objection == ("***" if OBJECTS in mends else "")

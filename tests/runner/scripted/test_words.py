@@ -15,7 +15,7 @@ from tests.runner.scripted.repository import TOKEN, returning
 
 pytestmark = pytest.mark.anyio
 
-REMARK = {"turn": 1, "needs_repair": ("repair-requested",)}
+REMARK = {"repair_number": 1, "needs_repair": ("repair-requested",)}
 FAILED_CHECK = REMARK | {"needs_repair": ("checks-failed",)}
 
 

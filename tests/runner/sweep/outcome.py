@@ -36,7 +36,7 @@ def describe_work(lab, issue):
     comments = lab.stage.world.store.comments_on(pull.at)
     return {
         "agent starts": count_agent_starts(lab)[issue],
-        "attempts and repairs": (run.total.attempts, run.total.turns),
+        "attempts and repairs": (run.total.attempts, run.total.repairs),
         "has its pull request": run.pull == pull.at,
         "has joined": find_joined_pull(item, state) == pull.at,
         "summaries": sum(delivery.summary is not None for delivery in deliveries),

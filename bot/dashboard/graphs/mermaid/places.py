@@ -49,8 +49,8 @@ def _across(layers: Layers, broad: Sequence[float]) -> list[float]:
     at = [0.0] * layers.count
     for row in layers.rows:
         _settle(row, [0.0] * len(row), broad, at)
-    for turn in range(SWEEPS):
-        for row in layers.rows if turn % 2 == 0 else layers.rows[::-1]:
+    for sweep in range(SWEEPS):
+        for row in layers.rows if sweep % 2 == 0 else layers.rows[::-1]:
             wanted = [
                 sum(at[other] for other in near[place]) / len(near[place]) if near[place] else at[place]
                 for place in row

@@ -74,8 +74,8 @@ def _curve(ports: list[Point], canvas: Canvas) -> str:
     path = ""
     for start, end in zip(ports[::2], ports[1::2], strict=True):
         middle = (start[0] + end[0]) / 2
-        turns = ((middle, start[1]), (middle, end[1]), end)
-        path += f"{'L' if path else 'M'}{canvas.spell(start)}C{' '.join(map(canvas.spell, turns))}"
+        curve_points = ((middle, start[1]), (middle, end[1]), end)
+        path += f"{'L' if path else 'M'}{canvas.spell(start)}C{' '.join(map(canvas.spell, curve_points))}"
     return path
 
 

@@ -18,7 +18,7 @@ from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.features.agents.claims.hold_facts import QuestionAnswered, StopLifted
 from bot.features.agents.claims.messages import PlanStillStopped
 from bot.features.agents.claims.of_repairs.counting import build_count_facts, reset_count_for_request
-from bot.features.agents.claims.of_repairs.facts import RepairNoted, TurnsRecounted
+from bot.features.agents.claims.of_repairs.facts import RepairNoted, RepairsRecounted
 from bot.features.agents.repairs.hold_lifting import lift_holds_for_repair_request
 from bot.features.agents.repairs.persons_pulls import (
     PushObstacle,
@@ -382,7 +382,7 @@ def admit_request(
     count_facts = build_count_facts(reset_count_for_request(repair), pull, state)
     issue = find_issue_for_repair(pull, state)
     if named_issue and named_issue != issue:
-        count_facts += (TurnsRecounted(named_issue, 0),)
+        count_facts += (RepairsRecounted(named_issue, 0),)
         if issue and has_own_stop(issue, state):  # A stop of the pull request is stored there.
             count_facts += (StopLifted(issue),)
         issue = named_issue

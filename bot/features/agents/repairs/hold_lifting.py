@@ -39,10 +39,10 @@ def _is_hold_cause_gone(item: IssueId, pull: IssueId, state: State) -> bool:
         return True
     if find_script(item, state):  # It may have got the issue back since an agent's last attempt.
         agent_run = replace(agent_run, is_scripted=True)
-    if need is InterventionReason.TURNS and agent_run.most_turns_used < agent_run.max_repair_turns:
+    if need is InterventionReason.REPAIRS and agent_run.most_repairs_used < agent_run.max_repairs:
         return True
     needs_work = list_repair_causes(pull, state) or list_repairable_failures(pull, state)
-    is_only_for_repair = need in (InterventionReason.TURNS, *BUDGET_EXHAUSTED_NEEDS) or (
+    is_only_for_repair = need in (InterventionReason.REPAIRS, *BUDGET_EXHAUSTED_NEEDS) or (
         need is InterventionReason.FOREIGN_COMMITS and agent_run.is_scripted
     )
     return is_only_for_repair and not needs_work and have_checks_recovered(pull, state)

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import HOUR, Instant, IssueId, TextId
 from bot.features.agents.claims.facts import ClaimRenewed, ClaimStaged
-from bot.features.agents.claims.of_repairs.facts import RepairNoted, TurnsRecounted
+from bot.features.agents.claims.of_repairs.facts import RepairNoted, RepairsRecounted
 from bot.features.agents.claims.of_repairs.second_run import doubt_failures
 from bot.features.agents.repairs.remark_comments import PostRemark
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -53,7 +53,7 @@ def settle_remarks(issue: IssueId, pull: IssueId, state: State, now: Instant) ->
     )
     if not (repair.handed or any(remark.by_agent for remark in remarks)):
         repair = replace(repair, attempts=max(0, repair.attempts - 1))
-        yield TurnsRecounted(issue, max(0, AGENT_RUNS.of(state)[issue].used.turns - 1))
+        yield RepairsRecounted(issue, max(0, AGENT_RUNS.of(state)[issue].used.repairs - 1))
     yield from doubt_failures(issue, state, now)
     yield RepairNoted(pull, repair)
     yield ClaimRenewed(issue, HOUR)

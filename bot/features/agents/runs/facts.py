@@ -264,8 +264,8 @@ def prepare_run(item: IssueId, pull: IssueId | None, state: State, now: Instant)
     run = get_run_for_next_attempt(item, state, now)
     if pull is None:
         return run
-    turns = count_failed_repairs(pull, state).turns
-    return run.recount_turns(turns) if turns < run.used.turns else run
+    repairs = count_failed_repairs(pull, state).counted_repairs
+    return run.recount_repairs(repairs) if repairs < run.used.repairs else run
 
 
 def _fold_attempt_begun(branch: State, fact: AttemptBegun, index: Index, now: Instant) -> None:
@@ -311,7 +311,7 @@ def _fold_attempt_ended(branch: State, fact: AttemptEnded, index: Index, now: In
     )
     PROFILE_ACCOUNTS.put(branch, fact.profile, account, index)
     if run is not None:
-        AGENT_RUNS.put(branch, fact.item, apply_attempt_end(run, fact, booking.turn, now), index)
+        AGENT_RUNS.put(branch, fact.item, apply_attempt_end(run, fact, booking.is_repair, now), index)
 
 
 def is_newly_opened(pull: IssueId, item: IssueId, run: Run, state: State) -> bool:
@@ -388,7 +388,7 @@ def _fold_attempt_given_back(branch: State, fact: AttemptGivenBack, index: Index
 
 def _subtract_attempt(use: Usage, attempt: AgentAttempt) -> Usage:
     if attempt.repairs:
-        return replace(use, turns=max(0, use.turns - 1))
+        return replace(use, repairs=max(0, use.repairs - 1))
     return replace(use, attempts=max(0, use.attempts - 1))
 
 

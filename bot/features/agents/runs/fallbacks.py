@@ -14,7 +14,7 @@ from bot.state.model import State
 
 USED_UP_LIMITS = (
     InterventionReason.ATTEMPTS,
-    InterventionReason.TURNS,
+    InterventionReason.REPAIRS,
     InterventionReason.MINUTES,
     InterventionReason.DOLLARS,
 )
@@ -76,6 +76,6 @@ def has_fallback(booking: AttemptBooking, state: State, now: Instant) -> bool:
     later = run.chain[run.chain.index(run.attempts[-1].profile) + 1 :] if run.chain else ()
     budgets = (build_budget(profile, state, now) for profile in later)
     return any(
-        can_run_soon(budget, booking.runner) and _has_limits_left(budget, run, is_repair=booking.turn)
+        can_run_soon(budget, booking.runner) and _has_limits_left(budget, run, is_repair=booking.is_repair)
         for budget in budgets
     )

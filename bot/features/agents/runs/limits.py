@@ -165,7 +165,7 @@ class ProfileBudget:
         attempts_in_repo = sum(booking.item.repo == repo for booking in list_running_bookings(self.state))
         if self._is_limit_reached("slots_per_repository", attempts_in_repo):
             return TurnCause.SLOTS_PER_REPOSITORY
-        upcoming_pull_count = sum(not (booking.turn or booking.shares_pull) for booking in self.account.running)
+        upcoming_pull_count = sum(not (booking.is_repair or booking.shares_pull) for booking in self.account.running)
         if closed_pull_count is not None and self._is_limit_reached(
             "open_pull_requests", self.account.opened - closed_pull_count + upcoming_pull_count
         ):
@@ -177,8 +177,8 @@ class ProfileBudget:
         pull = self.state.items.get(run.pull) if run.pull else None
         if not is_repair and pull is not None and pull.state is ItemState.CLOSED:
             return InterventionReason.REJECTED
-        if is_repair and run.used.turns >= run.max_repair_turns:
-            return InterventionReason.TURNS
+        if is_repair and run.used.repairs >= run.max_repairs:
+            return InterventionReason.REPAIRS
         if not is_repair and run.has_script_failed and run.used.attempts:
             return InterventionReason.ATTEMPTS
         if not is_repair and self._is_limit_reached("attempts", run.used.attempts):

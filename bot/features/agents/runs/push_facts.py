@@ -106,7 +106,7 @@ def _fold_push_completed(branch: State, fact: PushCompleted, index: Index, now: 
 def _count_as_success(run: Run, attempt: AgentAttempt, push: PendingPush) -> Run:
     broke_off = push.delivery is not None and push.delivery.broke_off
     succeeded = replace(attempt, ending=AgentAttemptEnding.PULL_REQUEST, broke_off=broke_off)
-    use = Usage(turns=1) if push.repaired_pull else Usage(attempts=1)
+    use = Usage(repairs=1) if push.repaired_pull else Usage(attempts=1)
     attempts = tuple(succeeded if other is attempt else other for other in run.attempts)
     return replace(run, attempts=attempts, total=run.total + use, used=run.used + use)
 

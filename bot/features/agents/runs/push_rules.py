@@ -89,7 +89,7 @@ def _decide_announcement(call: PushCalled, state: State) -> Iterator[Fact]:
 
 def _build_push(profile: str, booking: AttemptBooking, delivery: Delivery | None, state: State) -> PendingPush:
     claim = CLAIMS.of(state).get(booking.item)
-    repaired_pull = claim.pull if claim and booking.turn else None
+    repaired_pull = claim.pull if claim and booking.is_repair else None
     return PendingPush(
         profile=profile,
         runner=booking.runner,
@@ -112,7 +112,7 @@ def decide_push_at_attempt_end(call: EndCalled, booking: AttemptBooking, state: 
     if issue in PENDING_PUSHES.of(state):
         if call.ending is AgentAttemptEnding.PULL_REQUEST:
             yield PendingPushChanged(issue, None)
-    elif call.ending in _PUSH_ENDINGS and not booking.turn:
+    elif call.ending in _PUSH_ENDINGS and not booking.is_repair:
         yield PendingPushChanged(issue, _build_push(call.profile, booking, None, state))
 
 
@@ -135,8 +135,8 @@ def _resolve_repair(found: PushedWorkFound, push: PendingPush, situation: Situat
         return
     repair = get_repair_state(found.pull, situation.known)
     # The failure of the attempt may have taken this repair out of the count.
-    turns = AGENT_RUNS.of(situation.known).get(found.item, Run(situation.now)).used.turns
-    repair = replace(repair, handed=push.repaired_causes, attempts=turns)
+    counted_repairs = AGENT_RUNS.of(situation.known).get(found.item, Run(situation.now)).used.repairs
+    repair = replace(repair, handed=push.repaired_causes, attempts=counted_repairs)
     facts: tuple[Fact, ...] = (RepairNoted(found.pull, repair),)
     if push.delivery and push.delivery.broke_off:
         facts += repairs.keep_requests_open(found.pull, situation.with_facts_applied(facts).known)

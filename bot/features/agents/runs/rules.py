@@ -174,7 +174,7 @@ def decide_attempt_start(call: StartCalled, state: State, now: Instant) -> Decis
         digest=call.digest,
         lasting=call.lasting,
         seen=now,
-        turn=is_repair,
+        is_repair=is_repair,
     )
     most_time, most_cost = budget.compute_allowance(run)
     booking = replace(booking, most_time=most_time, most_cost=most_cost, declared=call.declared)
@@ -196,7 +196,7 @@ def _adapt_repair_fact_to_runner(fact: Fact, run: Run, state: State) -> Fact:
     # A request that outlasted the last repair stays unbound to a commit: ecos may yet learn of that repair's
     # push. The runner itself reports when it has answered.
     requests = tuple(list_open_repair_requests(fact.item, state))
-    repair = replace(fact.repair, attempts=run.used.turns + 1, requests=requests)
+    repair = replace(fact.repair, attempts=run.used.repairs + 1, requests=requests)
     return replace(fact, repair=repair)
 
 
@@ -306,8 +306,8 @@ def find_need_after_attempt(
     if _doubt_failures(ended, state, now):  # If they fail again, the next start asks.
         return None
     budget = build_budget(ended.profile, state, now, booking.declared)
-    run = apply_attempt_end(run, ended, booking.turn, now)
-    need = _NEED_BY_ENDING.get(ended.ending) or budget.find_need_for_person(run, is_repair=booking.turn)
+    run = apply_attempt_end(run, ended, booking.is_repair, now)
+    need = _NEED_BY_ENDING.get(ended.ending) or budget.find_need_for_person(run, is_repair=booking.is_repair)
     if need in fallbacks.USED_UP_LIMITS and fallbacks.has_fallback(booking, state, now):
         return None  # If the fallback cannot take over after all, the next start asks.
     return need
@@ -360,7 +360,7 @@ def _settle_claim(call: EndCalled, ended: AttemptEnded, booking: AttemptBooking,
         facts: tuple[Fact, ...] = (ended,)
         if ended.only_tested:
             facts += repairs.uncount_postponed_repair(item, state)
-        if call.broke_off and booking.turn:
+        if call.broke_off and booking.is_repair:
             facts += repairs.keep_requests_open(ended.pull, state)
         delivery_facts = _decide_pull_delivered(ended.pull, item, claim, situation.with_facts_applied(facts).known)
         return Decision((*facts, *delivery_facts))

@@ -13,7 +13,7 @@ from bot.text.templates import MessageTemplates
 
 TEXTS = MessageTemplates(__file__)
 MAX_QUOTED_OUTPUT_CHARS = 120
-_NEEDS_AFTER_SCRIPT_FAILURE = (InterventionReason.ATTEMPTS, InterventionReason.TURNS)
+_NEEDS_AFTER_SCRIPT_FAILURE = (InterventionReason.ATTEMPTS, InterventionReason.REPAIRS)
 
 
 def render_question(need: InterventionReason, name: str, language: Language) -> str:
@@ -41,7 +41,7 @@ def render_script_question(
         return str(say.script_replaces(label=label or "")).strip()
     if need not in _NEEDS_AFTER_SCRIPT_FAILURE:
         return render_question(need, name, language)
-    is_repair = need is InterventionReason.TURNS
+    is_repair = need is InterventionReason.REPAIRS
     paragraphs = [str(say.script_outcome(outcome=ending or "", exit_code=failure.exit_code, is_repair=is_repair))]
     have_tests_failed = ending is AgentAttemptEnding.TESTS_FAILED
     if is_revert:

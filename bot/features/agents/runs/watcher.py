@@ -62,7 +62,7 @@ class LostAttemptWatcher(FeatureWorker):
         if has_announced_push(booking, context.state):
             return call
         pull = find_closing_pull(item, context.state)
-        if booking.turn or pull is None or pull.id.repo != item.repo:
+        if booking.is_repair or pull is None or pull.id.repo != item.repo:
             return call
         branch = get_head_branch_name(await fetch_pull_from_github(context.send, pull.id, context.state), pull.id)
         if not branch or not is_runner_branch(branch, item, context.state):

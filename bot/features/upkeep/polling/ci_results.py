@@ -33,8 +33,8 @@ from bot.state.repo_settings import find_master_issues
 CiResult = ci.Check | ci.RestCommitStatus | ci.WorkflowRun
 QUIET_TIME_DIVISOR = 10
 """A commit is read again after the time for which nothing has changed there, divided by this number."""
-FAIR_TURN_PERIOD = 3
-"""In one of this many turns, the commits of agents have no priority."""
+FAIR_POLL_PERIOD = 3
+"""In one of this many polls, the commits of agents have no priority."""
 _LAST_COMMITS = ListEndpoint("commits", "commits", CommitId, size=10)
 
 
@@ -81,7 +81,7 @@ class CiResultPoll:
         self._commit_states: dict[PolledCommit, _CommitPollState] = {}
         self._refused_until: dict[tuple[RepoId, str], Instant] = {}
         """Until when a list that GitHub refused is not asked for, by repository and name of the list."""
-        self._turn_count = 0
+        self._poll_count = 0
 
     def list_poll_times(self) -> Iterator[Instant]:
         """Return the time at which the results of each commit were last read."""
@@ -92,10 +92,10 @@ class CiResultPoll:
     ) -> PolledCommit | None:
         """Return the due commit that has waited longest, or ``None`` if no commit is due.
 
-        The commits of agents come first, but not in every turn, or the others would starve.
+        The commits of agents come first, but not in every poll, or the others would starve.
         """
-        self._turn_count += 1
-        is_fair_turn = self._turn_count % FAIR_TURN_PERIOD == 0
+        self._poll_count += 1
+        is_fair_poll = self._poll_count % FAIR_POLL_PERIOD == 0
         watches = dict[PolledCommit, _CommitPollState]()
         candidates = []
         for target, changed_at, is_from_agent in _list_commits_to_poll(state, polls, self._commit_states):
@@ -103,7 +103,7 @@ class CiResultPoll:
             interval = (now - max(changed_at, watch.changed)) // QUIET_TIME_DIVISOR
             due_at = watch.asked + min(max(interval, 2 * pace.active), pace.quiet_others)
             if due_at <= now or now < watch.asked:
-                candidates.append((is_fair_turn or not is_from_agent, due_at, target))
+                candidates.append((is_fair_poll or not is_from_agent, due_at, target))
         self._commit_states = watches
         return min(candidates)[-1] if candidates else None
 

@@ -113,10 +113,10 @@ class RepositoryPoll:
         """The time since which all lists other than that of the issues have been read."""
         return min(list_reader.polled_at for list_reader in self._other_lists)
 
-    def compute_next_poll_time(self, turns: PollSchedule) -> Instant:
-        return turns.compute_next_items_poll(self._item_list.polled_at)
+    def compute_next_poll_time(self, poll_schedule: PollSchedule) -> Instant:
+        return poll_schedule.compute_next_items_poll(self._item_list.polled_at)
 
-    async def poll(self, turns: PollSchedule, item_numbers: Iterable[int] = ()) -> None:
+    async def poll(self, poll_schedule: PollSchedule, item_numbers: Iterable[int] = ()) -> None:
         """Read the lists that are due and the items with ``item_numbers``, and log their changes as webhooks.
 
         Raises Outage, which is a NotOffered if GitHub does not show the issues.
@@ -125,7 +125,7 @@ class RepositoryPoll:
         since = self._item_list.since
         items = await self._read_list(repo_import, self._item_list)
         self._follow_affected_lists(items, repo_import.context.now)
-        due_lists = self._select_due_lists(turns, repo_import.context.now)
+        due_lists = self._select_due_lists(poll_schedule, repo_import.context.now)
         comments = await self._read_list_if_due(repo_import, self._comment_list, due_lists)
         line_comments = await self._read_list_if_due(repo_import, self._line_comment_list, due_lists)
         events = await self._read_list_if_due(repo_import, self._event_list, due_lists)
@@ -220,7 +220,7 @@ class RepositoryPoll:
                 if may_have_changed:
                     self._follow_until[list_reader] = Instant(now + FOLLOW_UP_INTERVALS * self._pace.active)
 
-    def _select_due_lists(self, turns: PollSchedule, now: Instant) -> list[ListReader[Any]]:
+    def _select_due_lists(self, poll_schedule: PollSchedule, now: Instant) -> list[ListReader[Any]]:
         """Return the lists, other than that of the issues, that this poll has to read.
 
         A read that was missed while the machine slept is not made up for, since the list of issues shows
@@ -229,8 +229,8 @@ class RepositoryPoll:
         due = []
         for list_reader in self._other_lists:
             relevant_kinds = {ItemKind.PULL_REQUEST} if list_reader is self._line_comment_list else {*ItemKind}
-            next_read_at = turns.compute_next_other_lists_poll(
-                Instant(max(list_reader.polled_at, now - turns.items * 3 // 2))
+            next_read_at = poll_schedule.compute_next_other_lists_poll(
+                Instant(max(list_reader.polled_at, now - poll_schedule.items * 3 // 2))
             )
             if not relevant_kinds & self._item_kinds or now < list_reader.refused_until:
                 list_reader.mark_up_to_date(self._pace, now)

@@ -69,7 +69,7 @@ class _PolledRepository:
     poll: RepositoryPoll
     wake: WakeSignal
     """The signal that is set when the repository may be due earlier than it was."""
-    turns: schedule.PollSchedule
+    poll_schedule: schedule.PollSchedule
     listed: PushedRepository | None = None
     """The repository as GitHub's last list showed it, or ``None`` if it was not in that list."""
     again: Instant = Instant(0)
@@ -258,8 +258,8 @@ class Poller(FeatureWorker):
     def _add_repository(self, repo: RepoId, since: Instant) -> _PolledRepository:
         """Start polling ``repo`` for the changes from ``since`` on."""
         poll = RepositoryPoll(partial(self._make_import, repo), self._pace, since, self._polling_began_at)
-        turns = schedule.PollSchedule(self._pace.quiet, self._pace.quiet_others)
-        served = self._repositories[repo] = _PolledRepository(poll, WakeSignal(self._context.scheduler), turns)
+        poll_schedule = schedule.PollSchedule(self._pace.quiet, self._pace.quiet_others)
+        served = self._repositories[repo] = _PolledRepository(poll, WakeSignal(self._context.scheduler), poll_schedule)
         self._context.scheduler.start(self._run_poll_loop(repo, served))
         return served
 
@@ -315,11 +315,11 @@ class Poller(FeatureWorker):
             self._ranks = rank_repositories(self._context.state)
         for repo in sorted(schedules, key=self._get_poll_rank):
             served = self._repositories[repo]
-            turns = schedules[repo]
+            poll_schedule = schedules[repo]
             if wake:
                 served.again = Instant(0)
-            if wake or turns != served.turns or served.wake.until is None:
-                served.turns = turns
+            if wake or poll_schedule != served.poll_schedule or served.wake.until is None:
+                served.poll_schedule = poll_schedule
                 served.wake.set()
 
     def _get_poll_rank(self, repo: RepoId) -> int:
@@ -358,7 +358,9 @@ class Poller(FeatureWorker):
         failures = 0
         while self._repositories.get(repo) is served:
             is_behind = served.is_outdated or self._needs_catch_up(repo)
-            due_at = max(Instant(0) if is_behind else served.poll.compute_next_poll_time(served.turns), served.again)
+            due_at = max(
+                Instant(0) if is_behind else served.poll.compute_next_poll_time(served.poll_schedule), served.again
+            )
             if not (self._may_send_requests() and self._can_poll(repo)):
                 await served.wake.wait()
             elif context.now < due_at:
@@ -387,10 +389,10 @@ class Poller(FeatureWorker):
                 started_at = self._context.now
                 served.is_outdated = False
                 awaited_items = dict(served.awaited_items)
-                await served.poll.poll(served.turns, sorted({*awaited_items.values()}))
+                await served.poll.poll(served.poll_schedule, sorted({*awaited_items.values()}))
                 for signal in awaited_items:
                     signal.set()
-                if served.poll.changed_at > changed_before and served.turns.items != self._pace.active:
+                if served.poll.changed_at > changed_before and served.poll_schedule.items != self._pace.active:
                     self._reschedule_polls()
                 if not self._pace.is_beside_webhooks:
                     self._context.freshness.note_read(repo, started_at)
@@ -460,7 +462,7 @@ class Poller(FeatureWorker):
             repository = self._context.state.repositories.get(repo)
             if repository is not None and repository.snapshot.name == name:
                 served.poll.changed_at = max(served.poll.changed_at, self._context.now)
-                if served.turns.items != self._pace.active:
+                if served.poll_schedule.items != self._pace.active:
                     self._reschedule_polls()
 
     async def _poll_after_own_changes(self) -> None:

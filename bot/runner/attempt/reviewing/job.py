@@ -111,8 +111,10 @@ class ReviewJob:
 
     def _list_decisions(self) -> list[str]:
         """List what the author has decided for this issue. The summary of a repair repeats what still holds."""
-        report = self.parts.get_agent_summary(self.job).read_report(self.job.turn)
-        covers_all = not self.job.turn or (bool(report.summary or report.decisions) and not self.job.is_persons_pull)
+        report = self.parts.get_agent_summary(self.job).read_report(self.job.repair_number)
+        covers_all = not self.job.repair_number or (
+            bool(report.summary or report.decisions) and not self.job.is_persons_pull
+        )
         own_work = () if covers_all else self.context.get("own_work", ())
         reports = [*(read_agent_report(entry.get("text") or "") for entry in own_work), report]
         return [*dict.fromkeys(decision for report in reports for decision in report.decisions)][-MAX_PROOF_ROWS:]

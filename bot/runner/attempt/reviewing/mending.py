@@ -129,7 +129,7 @@ class MendingChance:
     ) -> None:
         """Let the author answer. Afterwards the workspace has a checked mend, or the work from before."""
         self.count += 1
-        before = WorkBeforeMend(workspace.copy_record(), self._summary.read_report(self._job.turn).to_text())
+        before = WorkBeforeMend(workspace.copy_record(), self._summary.read_report(self._job.repair_number).to_text())
         self._files.update_attempt(before_mend=before)
         self._save_answer(complaints, "")
         task = "answers the review" if complaints.review else "mends the files that it has broken"
@@ -143,7 +143,7 @@ class MendingChance:
         finally:
             if self._claim.was_given_back:
                 self._mark_work_unfinished()
-        report = self._summary.read_report(self._job.turn)
+        report = self._summary.read_report(self._job.repair_number)
         objection, summary = split_off_objection(report.summary)
         objection = sanitize_text(self._parts, self._job, workspace, objection)
         self._save_answer(complaints, objection[:MAX_OBJECTION_CHARS])
@@ -195,8 +195,8 @@ class MendingChance:
     async def _run_author(
         self, workspace: Workspace, surroundings: Surroundings, context: ContextReport, complaints: Complaints
     ) -> supervise.ProgramEnding:
-        summary = self._summary.read_report(self._job.turn).summary
-        self._summary.begin_turn(self._job.turn, continues_work=True)
+        summary = self._summary.read_report(self._job.repair_number).summary
+        self._summary.begin(self._job.repair_number, continues_work=True)
         set_up = await self._tester.set_up_workspace(workspace, surroundings)
         prompt = self._parts.build_prompt(
             self._job,
@@ -250,7 +250,7 @@ class MendingChance:
             self._files.update_attempt(reviews=reviews)
 
     def _replace_summary(self, text: str) -> None:
-        self._summary.begin_turn(self._job.turn)
+        self._summary.begin(self._job.repair_number)
         self._summary.save_message(text)
 
 

@@ -92,14 +92,14 @@ class WorkReviewer:
 
     def _read_reviews(self) -> SavedReviews:
         saved = self._files.read_saved_attempt().reviews
-        if saved and (saved.turn, saved.text_digest) == (self._job.turn, self._job.text_digest):
+        if saved and (saved.turn, saved.text_digest) == (self._job.repair_number, self._job.text_digest):
             return saved
-        return SavedReviews(self._job.turn, self._job.text_digest)
+        return SavedReviews(self._job.repair_number, self._job.text_digest)
 
     async def _review_and_save(self, job: ReviewJob, saved: SavedReviews, *, start: str, tree: str) -> None:
         await self._claim.ensure_still_valid()
         # The work has passed, so an attempt after a stop needs no author for it.
-        self._files.update_attempt(unpushed_turn=self._job.turn, failure="", output="")
+        self._files.update_attempt(unpushed_turn=self._job.repair_number, failure="", output="")
         self._claim.activity = "reviewing"
         add_to_log(self._files.log, f"=== {job.reviewer.name} reviews {job.commit[:12]}")
         booked = BookedReview(self._parts, self._claim, job.reviewer)

@@ -84,8 +84,8 @@ class CollectingSteps(WorkspaceBase):
             return ()
         return tuple(await read_diff(self._clone.git, self.start_commit, self.commit))
 
-    def get_intent(self, turn: int) -> WorkIntent:
-        return self._record.intent if self._record.intent.turn == turn else WorkIntent(turn)
+    def get_intent(self, repair_number: int) -> WorkIntent:
+        return self._record.intent if self._record.intent.turn == repair_number else WorkIntent(repair_number)
 
     async def save_intent(self, intent: WorkIntent) -> None:
         """Store what was said about the work. It decides what :meth:`collect_changes` takes for work."""
@@ -93,12 +93,12 @@ class CollectingSteps(WorkspaceBase):
             self._record.intent = intent
             self._save_record(busy=self._record.busy)
 
-    async def take_return_of_shelved_work(self, turn: int) -> bool:
+    async def take_return_of_shelved_work(self, repair_number: int) -> bool:
         """Return whether the agent must get back what it has left in a stash or on another branch."""
         async with self._run_locked_step("look at the work on") as git:
             if (await self._open_tree(git)).has_other_work():
                 await self._sync_tree_and_record(git)
-                is_due = self._record.unpublished.take_return(turn)
+                is_due = self._record.unpublished.take_return(repair_number)
                 self._save_record(busy=False)
                 return is_due
             return False

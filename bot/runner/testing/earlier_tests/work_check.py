@@ -50,7 +50,7 @@ class WorkChecker:
             is_turned_off=not parts.profile.earlier_tests,
         )
         # It is not known which test has failed in a check on GitHub, so any change of one might hide that failure.
-        may_change_own_tests = job and job.turn and "checks-failed" not in job.needs_repair
+        may_change_own_tests = job and job.repair_number and "checks-failed" not in job.needs_repair
         self._history = OwnHistory(job, self._checker, self._starts) if job and may_change_own_tests else None
         self._single_run_checker = dataclasses.replace(self._checker, confirms_failures=False)
 
@@ -78,7 +78,7 @@ class WorkChecker:
         if self._job and (dropped_issue := self._job.issue_to_revert):
             starts = [await self._starts.remove_issue(start, dropped_issue) for start in starts]
         unreverted_starts = starts
-        if self._job and self._job.revert and not self._job.turn:
+        if self._job and self._job.revert and not self._job.repair_number:
             starts = [await self._starts.remove_merges(start, self._job.revert.changes) for start in starts]
             # A file with a conflict still has the tests of that work.
             added = await self._read_added_tests(self._job.revert.changes)
@@ -88,7 +88,7 @@ class WorkChecker:
         start = starts[checks.index(check)]
         unreverted_start = unreverted_starts[checks.index(check)]
         lost_tests = tuple(dict.fromkeys(name for row in checks for name in row.lost_tests))
-        if self._job and (self._job.turn or self._job.joint) and has_passed(check):
+        if self._job and (self._job.repair_number or self._job.joint) and has_passed(check):
             check = await self._add_tests_of_base(check, start)
         on_new_code = check.before
         on_old_code = await self._count_tests_before(start, check)

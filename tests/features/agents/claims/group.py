@@ -43,7 +43,7 @@ class DelayedReplica(SimulatedProcess):
         self._commit(self._append_uncommitted(Proposal(TERM_STARTED, REPLICA, b"")))
         with self._events.running():
             self._start(self._adopt_policy_and_lead(Fence(term, REPLICA)))
-        self._events.turn()
+        self._events.run_once()
 
     async def request(self, grant: ApiTokenGrant, arguments: Arguments) -> Any:
         """Run an operation at this member.
@@ -91,7 +91,7 @@ class DelayedReplica(SimulatedProcess):
             report = leader.replica.freshness.build_leader_report()
             with self._events.running():
                 self.replica.freshness.receive_leader_report(report)
-            self._events.turn()
+            self._events.run_once()
 
     def _copy_committed_entries(self, upto: Index) -> None:
         if upto > self._tail.head_index:

@@ -117,7 +117,7 @@ class AgentServices:
         """Start ``work`` as a task on the virtual event loop, and return the task."""
         with self._events.running():
             task = asyncio.ensure_future(work)
-        self._events.turn()
+        self._events.run_once()
         return task
 
     def advance_event_feed(self) -> None:

@@ -54,7 +54,7 @@ def render(shift):
     """Return the runner's prompt and what the terminal prints."""
     context = shift.call("ada", Context(ISSUE))
     printed = "\n".join(RENDERER_BY_TOOL[find_operation(Context(ISSUE))](context))
-    return render_prompt(AttemptSituation(ISSUE, "main", turn=True), context), printed
+    return render_prompt(AttemptSituation(ISSUE, "main", is_repair=True), context), printed
 
 
 @pytest.mark.parametrize("asked", [Context(ISSUE), Context(ISSUE, 4_000), Inbox()])

@@ -76,7 +76,7 @@ def test_remark_stops_the_finished_work_and_one_more_agent_answers_it(is_repair,
     assert (answer.stop, answer.has_late_remark) == (AgentAttemptEnding.STOPPED, True)
     harness.end(job, answer.stop)
     after = AGENT_RUNS.of(harness.state)[issue].used
-    assert (after.attempts, after.turns) == (used.attempts, used.turns)
+    assert (after.attempts, after.repairs) == (used.attempts, used.repairs)
 
     job, prompt = harness.start_agent()
     assert WORDS in prompt

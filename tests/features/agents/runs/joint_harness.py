@@ -67,7 +67,7 @@ class JointHarness(RunHarness):
         if name in self.pulls:
             pull = self.pulls[name]
             self.act(acts.Push("anna", repo, parse_issue_name(pull).number, files))
-            if not job.turn:
+            if not job.repair_number:
                 self.bodies[pull] += lines
                 body = "\n\n".join(self.bodies[pull])
                 self.act(acts.EditIssue("anna", repo, parse_issue_name(pull).number, body=body))

@@ -202,7 +202,7 @@ def test_agent_that_ran_and_reported_no_cost_is_charged_its_allowance(booking, c
     ("call", "is_repair", "of_issue", "of_day"),
     [
         (end("crashed"), False, Usage(attempts=1), 1),
-        (end("crashed"), True, Usage(turns=1), 1),
+        (end("crashed"), True, Usage(repairs=1), 1),
         (end("pull-request", pull=PULL), False, Usage(attempts=1), 1),
         (end("stopped"), False, Usage(), 1),
         (end("asked"), True, Usage(), 1),
@@ -212,7 +212,7 @@ def test_agent_that_ran_and_reported_no_cost_is_charged_its_allowance(booking, c
     ],
 )
 def test_attempt_counts_against_its_issue_only_if_the_work_was_the_cause(call, is_repair, of_issue, of_day):
-    state = decide(build_running_state(book(turn=is_repair)), call)
+    state = decide(build_running_state(book(is_repair=is_repair)), call)
 
     account = get_account(state)
     assert (get_run(state).used, account.today.attempts) == (of_issue, of_day)
@@ -321,7 +321,7 @@ def test_repair_starts_despite_the_limits_of_attempts_and_pull_requests_until_it
     account = build_account_row({"open_pull_requests": 1}, opened=1)
     run = build_run_row(CRASHED, used=Usage(3, turns), total=Usage(9, 9), pull=PULL)
     state = decide(add_pull_to_repair(build_state(account, run)), replace(START, pull=PULL))
-    assert [booking.turn for booking in get_account(state).running] == [True] * is_started
+    assert [booking.is_repair for booking in get_account(state).running] == [True] * is_started
 
 
 def test_no_attempt_starts_in_a_plan_that_a_person_has_stopped():
@@ -356,8 +356,8 @@ def test_end_of_an_attempt_posts_its_question_unless_the_issue_has_gone_to_anoth
 
 @pytest.mark.parametrize(("repairs", "turns"), [(("dependency-changed",), 0), (("dependency-changed", "conflicts"), 1)])
 def test_repair_that_only_ran_the_tests_again_uses_no_turn(repairs, turns):
-    state = decide(build_running_state(book(turn=True), repairs=repairs), end("pull-request", pull=PULL))
-    assert get_run(state).used.turns == turns
+    state = decide(build_running_state(book(is_repair=True), repairs=repairs), end("pull-request", pull=PULL))
+    assert get_run(state).used.repairs == turns
 
 
 def test_base_that_passes_again_lets_attempts_start():

@@ -162,7 +162,7 @@ def test_fault_holds_an_issue_unless_a_person_asks_despite_a_red_base(account, i
         ({"open_pull_requests": 2}, {"opened": 5}, 3, TurnCause.OPEN_PULL_REQUESTS),
         ({"open_pull_requests": 2}, {"opened": 5}, None, None),
         ({"open_pull_requests": 2}, {"opened": 1, "running": (book(),)}, 0, TurnCause.OPEN_PULL_REQUESTS),
-        ({"open_pull_requests": 2}, {"opened": 1, "running": (book(turn=True),)}, 0, None),
+        ({"open_pull_requests": 2}, {"opened": 1, "running": (book(is_repair=True),)}, 0, None),
         ({"open_pull_requests": 2}, {"opened": 1, "running": (book(shares_pull=True),)}, 0, None),
     ],
 )
@@ -180,7 +180,7 @@ PUSH_FAILED = build_attempt(ending=Ending.PUSH_FAILED, time=5)
         (Usage(2, 9, time=189, cost=94), (), False, None),
         (Usage(attempts=3), (), False, "attempts"),
         (Usage(9, 1), (), True, None),
-        (Usage(turns=2), (), True, "turns"),
+        (Usage(repairs=2), (), True, "turns"),
         (Usage(time=190), (), False, "minutes"),
         (Usage(cost=95), (), True, "dollars"),
         # Finished work needs no agent to be published.

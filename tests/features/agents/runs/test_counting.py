@@ -7,7 +7,7 @@ from bot.features.agents.claims.of_repairs.facts import ConflictSeen
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api.agent_tools import Ask
-from bot.state.feature_tables.attempts import MAX_REPAIR_TURNS
+from bot.state.feature_tables.attempts import MAX_REPAIRS
 from bot.state.feature_tables.claims import CLAIMS, list_issues_closed_by
 from bot.state.feature_tables.taken import find_taken_reason
 from tests.choice import mark_long_except
@@ -55,7 +55,7 @@ class Repairs(RunHarness):
         return most
 
     def use_up_repairs(self, **how):
-        assert self.count_repairs(lambda: self.report("failure"), **how) == MAX_REPAIR_TURNS
+        assert self.count_repairs(lambda: self.report("failure"), **how) == MAX_REPAIRS
         assert self.need == "turns"
 
     @property
@@ -85,7 +85,7 @@ def test_pull_request_stays_the_agents_work_while_a_question_has_ended_its_claim
 
 
 def test_conflict_that_recurs_without_a_new_commit_counts_toward_the_repair_limit(run):
-    assert run.count_repairs(run.conflict, pushes=False) == MAX_REPAIR_TURNS
+    assert run.count_repairs(run.conflict, pushes=False) == MAX_REPAIRS
 
 
 @pytest.mark.slow
@@ -93,7 +93,7 @@ def test_resolved_conflict_does_not_reset_the_count_of_failed_ci_repairs(run):
     run.report("failure")
     assert run.repair()
     assert run.count_repairs(run.conflict, most=2) == 2
-    assert run.count_repairs(lambda: run.report("failure")) == MAX_REPAIR_TURNS - 1
+    assert run.count_repairs(lambda: run.report("failure")) == MAX_REPAIRS - 1
 
 
 @pytest.mark.slow
@@ -113,7 +113,7 @@ def test_completed_repair_requests_of_a_person_do_not_count_toward_the_repair_li
 
 def test_unfinished_repairs_count_toward_the_repair_limit(run):
     run.comment_and_settle("anna", PULL, "/ecos repair rename it")
-    assert run.count_repairs(lambda: None, broke_off=True) == MAX_REPAIR_TURNS
+    assert run.count_repairs(lambda: None, broke_off=True) == MAX_REPAIRS
 
 
 @pytest.mark.parametrize("by_review", [True, False])
@@ -126,7 +126,7 @@ def test_repairs_requested_by_an_agent_always_count_toward_the_repair_limit(run,
             run.comment("renobot", PULL, "/ecos repair once more")
         run.settle()
 
-    assert run.count_repairs(request) == MAX_REPAIR_TURNS
+    assert run.count_repairs(request) == MAX_REPAIRS
 
 
 @pytest.mark.slow
@@ -135,7 +135,7 @@ def test_passing_fast_check_does_not_reset_the_repair_count_of_a_failing_slow_ch
         run.report("success", "lint")
         run.report("failure")
 
-    assert run.count_repairs(report_both) == MAX_REPAIR_TURNS
+    assert run.count_repairs(report_both) == MAX_REPAIRS
 
 
 @pytest.mark.slow
@@ -144,7 +144,7 @@ def test_green_checks_reset_the_repair_count_a_limited_number_of_times(run):
         run.report("success")
         run.report("failure")
 
-    assert run.count_repairs(pass_then_fail, most=20) == MAX_COUNT_RESETS + MAX_REPAIR_TURNS
+    assert run.count_repairs(pass_then_fail, most=20) == MAX_COUNT_RESETS + MAX_REPAIRS
 
 
 @pytest.mark.parametrize("place", mark_long_except(["pull request", "issue", "terminal", "review", "answer"], "issue"))
@@ -233,7 +233,7 @@ def test_run_held_at_the_repair_limit_resumes_when_the_base_branch_is_fixed(run)
         run.act(acts.EndWorkflow("anna", WAZAA, "build", "failure", NUMBER))
         run.settle()
 
-    assert run.count_repairs(fail_workflow) == MAX_REPAIR_TURNS
+    assert run.count_repairs(fail_workflow) == MAX_REPAIRS
     for result in ("failure", "success"):
         run.act(acts.WriteFile("anna", WAZAA, "base.txt", result))
         run.act(acts.EndWorkflow("anna", WAZAA, "build", result))

@@ -54,7 +54,7 @@ async def build_caller(*rows):
 async def deliver(proof=None, rows=(), *, is_repair=False, broke_off=False):
     work = PushedWork(branch="work", commit="head", proof=proof)
     caller = await build_caller(*rows)
-    return build_delivery(RecordingCalls(), caller, book(turn=is_repair), work, pull=PULL, broke_off=broke_off)[0]
+    return build_delivery(RecordingCalls(), caller, book(is_repair=is_repair), work, pull=PULL, broke_off=broke_off)[0]
 
 
 @pytest.mark.parametrize(

@@ -159,7 +159,7 @@ def test_repair_prompt_has_what_its_own_earlier_agents_said_and_decided():
     join_next_issue(crew, "Renames half() to halve()")
     crew.comment_and_settle("anna", crew.issue, "/ecos repair take floats too")
 
-    prompt = render_prompt(AttemptSituation(crew.issue, "main", turn=True), read_next_context(crew, crew.issue))
+    prompt = render_prompt(AttemptSituation(crew.issue, "main", is_repair=True), read_next_context(crew, crew.issue))
 
     assert (
         f"### Summary of gerivdb/{crew.issue}, agent\n\n> DECISION: it rounds down\n>\n> Adds half()\n\n"

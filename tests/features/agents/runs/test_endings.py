@@ -127,7 +127,7 @@ def test_runner_recognizes_and_repairs_its_second_pull_request_after_a_merge_or_
         harness.settle()
         harness.comment_and_settle("anna", harness.issue, "Try again")
     job = harness.job(lasting=3_600)
-    assert (job.branch, job.pull_request, job.turn) == (None, None, 0)
+    assert (job.branch, job.pull_request, job.repair_number) == (None, None, 0)
     branch = f"ecos/{job.number}-a-part-2"
     harness.act(replace(harness.build_open_pull_act(job, NUMBER + 1), head=branch))
     harness.settle()

@@ -4,7 +4,7 @@ import pytest
 
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import agent_tools as tools
-from bot.state.feature_tables.attempts import MAX_REPAIR_TURNS
+from bot.state.feature_tables.attempts import MAX_REPAIRS
 from tests.features.agents.runs.joint_harness import JointHarness, get_short_item_name
 
 pytestmark = pytest.mark.slow
@@ -85,7 +85,7 @@ def test_failed_repair_goes_on_with_its_work_before_a_later_remark_on_another_is
 def test_repair_that_waits_for_an_answer_keeps_its_remark_while_another_issue_goes_ahead():
     harness, pull = join_three()
     harness.comment_and_settle("anna", pull, "/ecos repair round it")
-    for _ in range(MAX_REPAIR_TURNS):
+    for _ in range(MAX_REPAIRS):
         failed = harness.job()
         harness.end(failed, AgentAttemptEnding.TESTS_FAILED)
     harness.comment_and_settle("anna", harness.issues[2], "/ecos repair sort it")

@@ -80,7 +80,7 @@ def test_only_the_running_attempt_of_an_issue_announces_its_push(change, is_note
 )
 def test_push_stays_pending_while_its_work_may_be_on_github(announced_by, is_repair, ending, recorded, is_pending):
     rows = [(PENDING_PUSHES, ISSUE, PendingPush(PROFILE, RUNNER, announced_by))] if announced_by else []
-    state = add_rows(build_running_state(book(turn=is_repair)), *rows)
+    state = add_rows(build_running_state(book(is_repair=is_repair)), *rows)
 
     state = decide(state, replace(VANISHED, ending=Ending(ending), pull=PULL))
 
@@ -131,7 +131,7 @@ def test_pending_push_is_looked_for_only_in_a_pull_request_of_its_own_repository
 
 @pytest.mark.parametrize("broke_off", [True, False])
 def test_repair_that_is_found_uses_a_turn_and_answers_its_request_only_if_it_was_finished(broke_off):
-    state = add_pull_to_repair(build_running_state(book(turn=True)))
+    state = add_pull_to_repair(build_running_state(book(is_repair=True)))
     handed = replace(REPAIRS.of(state)[PULL], handed=("asked",))
     state = add_rows(state, (REPAIRS, PULL, handed), (CLAIMS, ISSUE, Claim(SLOT, TOKEN, LASTING, NOW, pull=PULL)))
     announcement = replace(ANNOUNCEMENT, delivery=Delivery(ISSUE, "head", is_repair=True, broke_off=broke_off))
@@ -139,7 +139,7 @@ def test_repair_that_is_found_uses_a_turn_and_answers_its_request_only_if_it_was
     state = decide(state, announcement, VANISHED, FOUND)
 
     run = AGENT_RUNS.of(state)[ISSUE]
-    assert (run.used, run.attempts[0].broke_off) == (Usage(turns=1), broke_off)
+    assert (run.used, run.attempts[0].broke_off) == (Usage(repairs=1), broke_off)
     assert bool(list_open_repair_requests(PULL, state)) is broke_off
 
 

@@ -286,7 +286,7 @@ def test_reverted_issue_waits_for_a_person_and_what_builds_on_it_is_tested_again
 
     morning.comment_and_settle("anna", morning.index, "/ecos release")
     job = morning.job()
-    assert (get_short_item_name(job), job.turn) == (morning.index, 0)
+    assert (get_short_item_name(job), job.repair_number) == (morning.index, 0)
     assert job.joint.removed_commits == (morning.index_commit,)
 
 
@@ -525,7 +525,7 @@ def test_weakened_tests_of_work_that_was_taken_out_do_not_count_against_the_new_
     assert not map_weakening_commits(morning.get_item_id(PULL), morning.state)
 
     morning.comment_and_settle("anna", morning.index, "/ecos release")
-    while (job := morning.job()).turn:
+    while (job := morning.job()).repair_number:
         morning.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=200)
         morning.settle()
     morning.push({"db": TABLE + "another index\n"}, morning.index_message)

@@ -9,7 +9,7 @@ from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import CommitProof, UnpublishedChange, UnpublishedReason
 from bot.runner_api import agent_tools as tools
 from bot.runner_api.runs import PushedWork
-from bot.state.feature_tables.attempts import AGENT_RUNS, MAX_REPAIR_TURNS
+from bot.state.feature_tables.attempts import AGENT_RUNS, MAX_REPAIRS
 from bot.state.feature_tables.replies import list_replies, list_standing_replies
 from tests.features.agents.runs.joint_harness import JointHarness
 from tests.replica.harness import parse_issue_name
@@ -41,7 +41,7 @@ def test_reply_is_posted_where_the_person_asked_and_uses_up_no_repair():
 
     assert (count_replies(harness, harness.issue), count_replies(harness, pull)) == (1, 0)
     assert (harness.next().job, harness.standing(harness.issue)) == (None, "in review")
-    assert AGENT_RUNS.of(harness.state)[harness.get_item_id(harness.issue)].used.turns == 0
+    assert AGENT_RUNS.of(harness.state)[harness.get_item_id(harness.issue)].used.repairs == 0
     (row,) = harness.listing().runs
     assert (row.ending, row.needs) == ("replied", None)
 
@@ -109,7 +109,7 @@ def test_reply_about_private_code_is_not_posted_in_a_public_thread():
 
 def test_replies_to_another_agent_count_toward_the_repair_limit():
     harness, pull = join_issue()
-    for _ in range(MAX_REPAIR_TURNS):
+    for _ in range(MAX_REPAIRS):
         harness.comment_and_settle("renobot", pull, "/ecos repair Why a list?")
         reply(harness)
 

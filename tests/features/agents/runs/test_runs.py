@@ -81,7 +81,7 @@ def test_failed_checks_and_change_requests_start_repair_jobs_in_any_slot() -> No
         assert harness.beat(job).stop is None
         harness.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=NUMBER)
         assert harness.next().job is None
-    assert harness.listing().runs[0].turns == 2
+    assert harness.listing().runs[0].repairs == 2
 
 
 @long
@@ -94,7 +94,7 @@ def test_merge_conflict_alone_starts_a_repair_job() -> None:
     harness.act_and_settle(acts.MergePull, "anna", f"WAZAA#{NUMBER}")
 
     job = harness.job_after_push_to_base()
-    assert (job.item, job.needs_repair, job.turn) == (second.item, ("conflicts",), 1)
+    assert (job.item, job.needs_repair, job.repair_number) == (second.item, ("conflicts",), 1)
     harness.act(acts.Push("anna", WAZAA, NUMBER + 1, rebase=True))
     harness.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=NUMBER + 1)
     harness.settle()

@@ -61,7 +61,7 @@ def test_failed_repair_asks_once_and_an_answer_runs_the_script_again(cause):
     assert sum("/ecos drop" in comment.body for comment in harness.list_own_comments(ISSUE)) == 1
     assert f"The script `{PROFILE}` asks:" in "".join(harness.list_reply_texts(ISSUE))
     harness.tell("It is mended.", ISSUE)
-    assert harness.job().turn
+    assert harness.job().repair_number
 
 
 def test_review_points_to_the_question_and_an_agent_can_take_the_repair():
@@ -71,7 +71,7 @@ def test_review_points_to_the_question_and_an_agent_can_take_the_repair():
     harness.ask(runs.Enroll("other"))
     harness.act(acts.AddLabel("anna", REPOSITORY, 1, "agent-ready"))
     harness.tell("Do it by hand.", ISSUE)
-    assert harness.ask(runs.Next("other", "desk", EVERYBODY, plan=harness.plan)).job.turn
+    assert harness.ask(runs.Next("other", "desk", EVERYBODY, plan=harness.plan)).job.repair_number
 
 
 def test_unrepaired_pull_request_can_be_merged_or_dropped():

@@ -209,7 +209,7 @@ def test_repair_command_adds_a_commit_and_retests_dependent_issues(polls):
     assert (get_short_item_name(retest), retest.needs_repair) == (third, ("dependency-changed",))
     crew.end(retest, AgentAttemptEnding.PULL_REQUEST, pull_request=retest.pull_request)
     crew.settle()
-    assert AGENT_RUNS.of(crew.state)[crew.get_item_id(third)].used.turns == 0
+    assert AGENT_RUNS.of(crew.state)[crew.get_item_id(third)].used.repairs == 0
     assert crew.next().job is None
 
 
@@ -240,7 +240,7 @@ def test_retest_of_dependents_waits_for_the_last_new_issue_of_the_joint_pull_req
     crew.join(crew.job())
     crew.settle()
     last = crew.job()
-    assert not last.turn
+    assert not last.repair_number
     assert "to be tested again" in crew.next(2).message
     crew.join(last)
     assert get_short_item_name(crew.job()) == third
@@ -405,7 +405,7 @@ def test_random_joint_runs_respect_blockers_and_never_form_a_pull_request_cycle(
     for _ in range(200):
         slot = dice.randint(1, 3)
         if job := running.pop(slot, None):
-            if job.turn:
+            if job.repair_number:
                 crew.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=job.pull_request)
             elif dice.random() < 0.2:
                 crew.end(job, AgentAttemptEnding.TESTS_FAILED)

@@ -178,7 +178,7 @@ def test_retest_does_not_start_until_the_pending_merge_has_ended(together):
     make_retest_due(harness, pull)
     assert harness.next().job is None
     harness.ask(RequestMerge(pull, cancel=True))
-    assert harness.job().turn
+    assert harness.job().repair_number
 
 
 @pytest.mark.guard

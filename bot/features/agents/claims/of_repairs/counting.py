@@ -10,7 +10,7 @@ rules keep that from going on for ever without a person:
 
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import IssueId
-from bot.features.agents.claims.of_repairs.facts import RepairNoted, TurnsRecounted
+from bot.features.agents.claims.of_repairs.facts import RepairNoted, RepairsRecounted
 from bot.record.kind import Fact
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.ci_runs import has_passed_all_checks, list_failed_head_runs, list_head_runs
@@ -35,7 +35,7 @@ class Count:
 
     repair: RepairState
     """The pull request's repair record, whose ``attempts`` count against the limit for all agents."""
-    turns: int
+    counted_repairs: int
     """The number of repairs that count against the lower limit for runners."""
 
 
@@ -58,18 +58,18 @@ def count_failed_repairs(pull: IssueId, state: State) -> Count:
     repair = get_repair_state(pull, state)
     item = find_issue_for_repair(pull, state)
     agent_run = AGENT_RUNS.of(state).get(item) if item else None
-    turns = agent_run.used.turns if agent_run else 0
-    if agent_run and agent_run.is_running:  # A turn is counted at its end.
-        return Count(repair, turns)
+    counted_repairs = agent_run.used.repairs if agent_run else 0
+    if agent_run and agent_run.is_running:  # A repair is counted at its end.
+        return Count(repair, counted_repairs)
     went_green = bool(repair.failed_checks) and have_checks_recovered(pull, state)
-    may_reset = bool(repair.attempts or turns) and repair.resets < MAX_COUNT_RESETS
+    may_reset = bool(repair.attempts or counted_repairs) and repair.resets < MAX_COUNT_RESETS
     if may_reset and (went_green or _is_base_newly_fixed(pull, state)):
         return _reset_count(repair, resets=repair.resets + 1)
     has_new_commit = repair.excusable_after not in (None, state.head_commits.get(pull))
     if has_new_commit and not has_unrepaired_cause(pull, state):
         excused = replace(repair, attempts=max(0, repair.attempts - 1), excusable_after=None)
-        return Count(excused, max(0, turns - 1))
-    return Count(repair, turns)
+        return Count(excused, max(0, counted_repairs - 1))
+    return Count(repair, counted_repairs)
 
 
 def reset_count_for_request(repair: RepairState) -> Count:
@@ -79,7 +79,7 @@ def reset_count_for_request(repair: RepairState) -> Count:
 
 def _reset_count(repair: RepairState, resets: int) -> Count:
     fresh = replace(repair, attempts=0, excusable_after=None, failed_checks=(), resets=resets)
-    return Count(fresh, turns=0)
+    return Count(fresh, counted_repairs=0)
 
 
 def have_checks_recovered(pull: IssueId, state: State) -> bool:
@@ -107,6 +107,6 @@ def build_count_facts(count: Count, pull: IssueId, state: State) -> tuple[Fact, 
     if count.repair != get_repair_state(pull, state):
         facts.append(RepairNoted(pull, count.repair))
     item = find_issue_for_repair(pull, state)
-    if item and (agent_run := AGENT_RUNS.of(state).get(item)) and agent_run.used.turns != count.turns:
-        facts.append(TurnsRecounted(item, count.turns))
+    if item and (agent_run := AGENT_RUNS.of(state).get(item)) and agent_run.used.repairs != count.counted_repairs:
+        facts.append(RepairsRecounted(item, count.counted_repairs))
     return tuple(facts)

@@ -33,11 +33,11 @@ class RecountDue(FeatureInbound):
 
 
 @kind("turns-recounted")
-class TurnsRecounted(Fact):
-    """The fact that only ``turns`` repairs count against the limit of the agent run of the issue ``item``."""
+class RepairsRecounted(Fact, rename={"repairs": "turns"}):
+    """The fact that only that many ``repairs`` count against the limit of the agent run of the issue ``item``."""
 
     item: IssueId
-    turns: int
+    repairs: int
 
 
 @kind("repair-noted")
@@ -102,9 +102,9 @@ def _fold_repair_begun(branch: State, fact: RepairBegun, index: Index, now: Inst
         CLAIMS.put(branch, fact.item, replace(claim, pull=fact.pull), index)
 
 
-def _fold_turns_recounted(branch: State, fact: TurnsRecounted, index: Index, now: Instant) -> None:
+def _fold_repairs_recounted(branch: State, fact: RepairsRecounted, index: Index, now: Instant) -> None:
     if agent_run := AGENT_RUNS.of(branch).get(fact.item):
-        AGENT_RUNS.put(branch, fact.item, agent_run.recount_turns(fact.turns), index)
+        AGENT_RUNS.put(branch, fact.item, agent_run.recount_repairs(fact.repairs), index)
 
 
 def _describe_repair_noted(fact: RepairNoted, log: LogFormatter) -> str:
@@ -121,13 +121,15 @@ def _describe_repair_noted(fact: RepairNoted, log: LogFormatter) -> str:
 FOLDS = (
     FactFold(RepairNoted, _fold_repair_noted),
     FactFold(RepairBegun, _fold_repair_begun),
-    FactFold(TurnsRecounted, _fold_turns_recounted),
+    FactFold(RepairsRecounted, _fold_repairs_recounted),
 )
 LOG_DESCRIPTIONS = (
     LogDescription(ConflictSeen, lambda conflict, log: f"{log.format_item(conflict.item)} has conflicts"),
     LogDescription(RepairNoted, _describe_repair_noted),
     LogDescription(RecountDue, lambda due, log: f"the repairs of {log.format_item(due.item)} are counted again"),
-    LogDescription(TurnsRecounted, lambda fact, log: f"failed repairs of {log.format_item(fact.item)}: {fact.turns}"),
+    LogDescription(
+        RepairsRecounted, lambda fact, log: f"failed repairs of {log.format_item(fact.item)}: {fact.repairs}"
+    ),
     LogDescription(
         RepairBegun,
         lambda fact, log: f"the claim of {log.format_item(fact.item)} is to repair {log.format_item(fact.pull)}",

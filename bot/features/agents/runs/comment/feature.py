@@ -55,7 +55,7 @@ def _needs_comment(item: IssueId, state: State) -> bool:
     run = AGENT_RUNS.of(state).get(item)
     attempts = run.attempts if run else ()
     has_failed = any(attempt.broke_off or attempt.ending not in _CALM_ENDINGS for attempt in attempts)
-    is_unrepaired = run is not None and run.need is InterventionReason.TURNS
+    is_unrepaired = run is not None and run.need is InterventionReason.REPAIRS
     return has_failed or is_unrepaired or (item, RUN_COMMENT) in state.written_aspects
 
 
@@ -97,7 +97,7 @@ def _render_attempt_row(item: IssueId, attempt: AgentAttempt, audience: Audience
     review_time = sum(review.time for review in attempt.reviews)
     return TEXTS[audience.language].attempt(
         number=attempt.number,
-        turn=bool(attempt.repairs),
+        is_repair=bool(attempt.repairs),
         profile=attempt.profile,
         began=format_minute(attempt.began),
         time=_format_time(attempt.time),

@@ -363,7 +363,7 @@ class RunService:
         """
         item = booking.item
         pull = find_closing_pull(booking.item, caller.state)
-        if booking.turn or pull is None or (item, pull.id) in self._own_pulls:
+        if booking.is_repair or pull is None or (item, pull.id) in self._own_pulls:
             return None
         if caller.build_work_model().get_status(item) is not WorkStatus.IN_REVIEW:
             return None  # An outsider's pull request that is idle does not count.
@@ -395,7 +395,7 @@ class RunService:
             stop = find_interruption(caller, booking) or await self._find_stop_for_competing_pull(caller, booking)
             ending = stop[0] if stop else ending
         result, result_texts = build_commit_result(self._calls, caller, item, params.passed)
-        reply_texts = [self._calls.build_text(params.reply, item)] if params.reply and booking.turn else []
+        reply_texts = [self._calls.build_text(params.reply, item)] if params.reply and booking.is_repair else []
         proof_texts = build_amended_proof(self._calls, caller, item, params.unpublished) if reply_texts else []
         call = EndCalled(
             item=item,

@@ -99,7 +99,7 @@ class IssueChangeDetector:
         """
         item = booking.item
         state = caller.state
-        if item not in state.items or (find_closing_pull(item, state) and not booking.turn):
+        if item not in state.items or (find_closing_pull(item, state) and not booking.is_repair):
             return None  # Nothing is left to hold back.
         if lacks_required_label(item, state) and not is_run_requested(item, caller.holder.agent, state):
             return AgentAttemptEnding.STOPPED, _LABEL_REMOVED_MESSAGE

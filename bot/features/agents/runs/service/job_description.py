@@ -99,24 +99,24 @@ def add_attempt_to_job(
         weakening_commits=tuple(list_commits_to_restore(judged)),
         joint=describe_joint_run(caller, booking.item, member.plan) if member else None,
         dropped=_name_dropped_bases(caller, booking.item),
-        issue_to_revert=_find_issue_to_revert(booking.item, state) if booking.turn else None,
-        repairs_whole_pull=booking.turn and is_repair_for_whole_pull(booking.item, state),
+        issue_to_revert=_find_issue_to_revert(booking.item, state) if booking.is_repair else None,
+        repairs_whole_pull=booking.is_repair and is_repair_for_whole_pull(booking.item, state),
         commits_before_plan=_list_commits_before_plan(caller, state, job, booking.item),
         tries_pins=bool(pull and has_failed_with_pins(pull, state)),
         runner_commits=tuple(sorted(list_runner_commits(pull, state))) if pull else (),
         replaceable_heads=_list_replaceable_heads(caller, booking.item),
         approved_workflows=approved.diff.digest if approved else "",
-        is_redone=not booking.turn and booking.item in REMOVED_WORK.of(state),
+        is_redone=not booking.is_repair and booking.item in REMOVED_WORK.of(state),
         earlier_push=_describe_earlier_push(caller, booking),
         attempt=attempt.number,
-        turn=run.total.turns + 1 if booking.turn else 0,
+        repair_number=run.total.repairs + 1 if booking.is_repair else 0,
         token=booking.token,
         seconds=booking.time / 1000,
         dollars=None if booking.time and booking.cost is None else (booking.cost or 0) / MICROS_PER_DOLLAR,
         seconds_left=compute_remaining(booking.most_time, booking.time, 1000),
         dollars_left=compute_remaining(booking.most_cost, booking.cost, MICROS_PER_DOLLAR),
         needs_repair=attempt.repairs,
-        is_last=budget.find_need_for_person(run_after_failure, is_repair=booking.turn) is not None,
+        is_last=budget.find_need_for_person(run_after_failure, is_repair=booking.is_repair) is not None,
         has_fallback=has_fallback(booking, state, booking.seen),
         fallback=attempt.profile if attempt.profile in run.chain[1:] else "",
         taken_over=_describe_hand_over(run),
@@ -163,7 +163,7 @@ def _list_commits_before_plan(
 def _describe_earlier_push(caller: Caller, booking: AttemptBooking) -> types.EarlierPush | None:
     push = PENDING_PUSHES.of(caller.state).get(booking.item)
     delivery = push.delivery if push else None
-    if delivery is None or delivery.is_repair != booking.turn:
+    if delivery is None or delivery.is_repair != booking.is_repair:
         return None
     summary = caller.get_stored_text(delivery.summary) if delivery.summary else None
     return types.EarlierPush(

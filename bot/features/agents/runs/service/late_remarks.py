@@ -34,7 +34,7 @@ async def has_late_remark(caller: Caller, booking: AttemptBooking) -> bool:
     claim = CLAIMS.of(state).get(item)
     if run is None or claim is None or run.is_scripted:  # A script reads no words.
         return False
-    pull = claim.pull if booking.turn else None
+    pull = claim.pull if booking.is_repair else None
     if pull and _has_late_request(pull, booking, run, state):
         return True
     if not booking.time:  # No agent has run, so no prompt was too early.

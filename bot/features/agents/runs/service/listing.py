@@ -119,7 +119,7 @@ def _build_run_row(caller: Caller, item: IssueId, run: Run, reports: ReportStore
         profile=last_attempt.profile if last_attempt else "",
         slot=booking.slot if booking else None,
         attempts=total.attempts,
-        turns=total.turns,
+        repairs=total.repairs,
         seconds=total.time / 1000,
         dollars=total.cost / MICROS_PER_DOLLAR,
         ending=last_attempt.ending if last_attempt else None,

@@ -293,10 +293,10 @@ class AttemptStarter:
         )
         is_held = find_booking_claim(booking, caller.state) and item.repo in caller.works
         is_held = is_held and not is_standing_back(caller.state)
-        if is_held and ((pull and not booking.turn) or await self._may_read_and_run(caller, params, item)):
+        if is_held and ((pull and not booking.is_repair) or await self._may_read_and_run(caller, params, item)):
             branch = await fetch_pull_branch(caller, pull.id) if pull else None
             job = await describe_job(caller, item, pull.id if pull else None, branch)
-            if booking.turn or pull is None or is_runner_branch(job.branch or "", item, caller.state):
+            if booking.is_repair or pull is None or is_runner_branch(job.branch or "", item, caller.state):
                 secret = generate_token()
                 time = estimate_time_of_lost_attempt(booking, now)
                 await self.runner_calls.submit(

@@ -64,7 +64,7 @@ def decide_to_keep_workflows(call: EndCalled, booking: AttemptBooking, claim: Cl
             runner=booking.runner,
             issue_text=(issue.title, issue.body),
             began=attempt.began,
-            repaired_pull=claim.pull if booking.turn else None,
+            repaired_pull=claim.pull if booking.is_repair else None,
         )
         yield WorkflowsKept(issue.id, kept)
 

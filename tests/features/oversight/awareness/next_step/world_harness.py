@@ -244,8 +244,8 @@ class World:
         links = "\n\n".join((f"Closes #{job.number}", *(f"Depends-On: {need}" for need in job.depends_on)))
         if number:
             pull = f"{repository}#{number}"
-            self.push(pull, flaw if job.turn else flaw or self.get_flaw(pull))
-            if not job.turn:
+            self.push(pull, flaw if job.repair_number else flaw or self.get_flaw(pull))
+            if not job.repair_number:
                 self.bot.edit_body("anna", pull, f"{self.bot.get_body(pull)}\n\n{links}")
         else:
             pull = self.open_pull(repository, links, flaw=flaw, head=self._name_branch(job))
