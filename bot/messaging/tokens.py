@@ -19,7 +19,7 @@ from bot.messaging.group import ReplicaGroup, append_with_retry
 from bot.record import codec
 from bot.record.clients import ApiTokenAddedOrRevoked, ApiTokenGrant
 from bot.record.entry import Proposal
-from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS
+from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS
 from bot.state.model import State
 from bot.system.files import is_missing
 from bot.system.notifier import Notifier

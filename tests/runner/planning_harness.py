@@ -11,7 +11,7 @@ from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import OWNER, PROFILE, USER, shop
 from bot.lab.sandbox import acts
-from bot.state.feature_tables.attempts import get_profile_account
+from bot.state.feature_tables.accounts import get_profile_account
 from tests.runner.machine import RunnerMachine, open_machine
 
 PLAN = "shop/api#1"

@@ -26,8 +26,8 @@ from bot.runner.agents.profiles import (
 )
 from bot.runner.agents.variables.gathering import list_missing_variables
 from bot.runner_api.preflight import PreflightObstacle
+from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS
 from bot.state.feature_tables.agents import find_agent_by_name
-from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS
 from bot.state.model import State
 
 

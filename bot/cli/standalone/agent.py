@@ -30,7 +30,7 @@ from bot.runner.profiles.isolation import isolate_if_possible
 from bot.runner.profiles.recorded import load_local_profile
 from bot.runner.reading.agent import ReadingAgent
 from bot.runner.reading.proposal_writer import ProposalWriter
-from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR, JobBooking, ReviewBooking, Usage
+from bot.state.feature_tables.bookings import MICROS_PER_DOLLAR, Booking, JobBooking, Usage
 from bot.system.clock import wall_clock
 
 POLL_INTERVAL_SECONDS = 0.1
@@ -122,6 +122,6 @@ def _read_input(posted: PostedJob[Any]) -> PlanningInput:
     return job_input
 
 
-def _compute_usage(use: ReviewBooking) -> Usage:
+def _compute_usage(use: Booking) -> Usage:
     """Return what a bot would charge for a job."""
     return JobCharged(JobBooking(use), build_review_charge(use)).usage

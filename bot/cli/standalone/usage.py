@@ -20,7 +20,8 @@ from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.jobs.leftovers import LOCK_POLL_SECONDS
 from bot.runner.jobs.offered_profiles import read_limits
 from bot.runner.profiles.enrolment import DEFAULT_DAILY_MINUTES
-from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS, Usage, add_usage_today
+from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS, add_usage_today
+from bot.state.feature_tables.bookings import Usage
 from bot.state.feature_tables.model_usage import get_model_usage_today
 from bot.state.model import State
 from bot.system.locks import FileLock

@@ -31,7 +31,8 @@ from bot.github.own.seal import find_seal
 from bot.record.observed import STAND_IN_USER_ID
 from bot.record.snapshots import Actor
 from bot.record.text import read_span
-from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
+from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS
+from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import ClaimStage, find_closing_pull
 from bot.state.feature_tables.repairs import (
     find_issue_for_repair,

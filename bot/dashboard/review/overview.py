@@ -19,7 +19,7 @@ from bot.features.oversight.review.groups import VerdictGroup, group_verdicts
 from bot.features.oversight.review.issue_review import name_item
 from bot.features.pulls.merging.predicting.prediction import predict_from_state
 from bot.features.pulls.merging.tools.service import JudgedListing
-from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR
+from bot.state.feature_tables.bookings import MICROS_PER_DOLLAR
 from bot.state.feature_tables.repairs import get_right_to_ask
 from bot.work.endings import is_done
 from bot.work.plan import find_contained_work

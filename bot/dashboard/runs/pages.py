@@ -24,17 +24,16 @@ from bot.features.agents.runs.limits import build_budget, list_running_bookings
 from bot.features.oversight.review.data import NamedItem
 from bot.features.oversight.review.issue_review import name_item
 from bot.record.policy import Agent
+from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS
 from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
-    MICROS_PER_DOLLAR,
-    PROFILE_ACCOUNTS,
     AgentAttempt,
     InterventionReason,
     Run,
-    Usage,
     find_intervention_reason,
 )
+from bot.state.feature_tables.bookings import MICROS_PER_DOLLAR, Usage
 from bot.state.feature_tables.holds import find_open_question, find_unsettled_question
 from bot.work.reasons import WorkStatus
 from bot.work.status import is_open_in_served_repo

@@ -4,7 +4,9 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId, Permission
 from bot.dashboard.page import BotParts, Viewer
 from bot.dashboard.runs.rows import UsageRow
-from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR, AgentAttempt, AttemptBooking, Run, Usage, find_booking
+from bot.state.feature_tables.accounts import find_booking
+from bot.state.feature_tables.attempts import AgentAttempt, Run
+from bot.state.feature_tables.bookings import MICROS_PER_DOLLAR, AttemptBooking, Usage
 
 
 def sum_usage(run: Run, parts: BotParts) -> Usage:

@@ -17,7 +17,8 @@ from bot.lab.runs.lab import PROFILE, USER, Event, Lab, Runner
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.records import Issue
-from bot.state.feature_tables.attempts import AGENT_RUNS, get_profile_account
+from bot.state.feature_tables.accounts import get_profile_account
+from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.holds import QUESTIONS
 from bot.state.model import State
 

@@ -6,7 +6,7 @@ from enum import Enum, auto
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Duration, Instant, IssueId, RepoId, TextId, UserId
 from bot.record.merge_tests import RepositoryPattern
-from bot.state.feature_tables.attempts import LimitSettings
+from bot.state.feature_tables.bookings import LimitSettings
 from bot.state.feature_tables.consent import WorkRequest
 from bot.state.model import State
 from bot.work.named_people import NamedPeople

@@ -5,7 +5,8 @@ from collections.abc import Iterable, Sequence
 from bot.basics.vocabulary import IssueId
 from bot.orchestrator.jobs.job import CodeOrigin, Job, TestedCommands
 from bot.record.clients import AgentAttemptEnding
-from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS, AgentAttempt
+from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS
+from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
 from bot.state.feature_tables.merge_tests import MERGE_TEST_REGISTRATIONS
 from bot.state.feature_tables.pull_tests import get_pull_tests
 from bot.state.feature_tables.repairs import get_repair_state

@@ -1,124 +1,25 @@
-"""The tables of what runners did at each issue, and of how much each agent profile may still use.
-
-``features/agents/runs`` writes the tables.
-"""
+"""The table of what runners did at each issue. ``features/agents/runs`` writes it."""
 
 from collections.abc import Callable
 from enum import StrEnum
-from types import MappingProxyType
 
 from bot.basics.frozen import dataclass, replace
-from bot.basics.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId, TextId
+from bot.basics.vocabulary import Index, Instant, IssueId, RepoId, TextId
 from bot.record.clients import FAILURES_OF_WORK, PUBLISHING_FAULTS, AgentAttemptEnding
+from bot.state.feature_tables.bookings import (
+    Charge,
+    Usage,
+)
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.repair_triggers import RepairTrigger
 from bot.state.model import State
 from bot.state.tables import FeatureTable, prefer_new_item_row
 
-MICROS_PER_DOLLAR = 1_000_000
-"""The number of cost units in a dollar. Costs are whole millionths of a dollar."""
 MAX_REPAIRS = 2
 """After this many failed repairs of its pull request, an agent run asks a person."""
 MAX_ATTEMPTS_KEPT = 20
 """How many attempts are kept for one issue."""
-PROFILES_PLACEHOLDER_ITEM = IssueId(RepoId(0), 1)
-"""The made-up item that all rows of :data:`PROFILE_ACCOUNTS` belong to. Only decisions about agent runs read
-its key.
-"""
-
-LimitSettings = tuple[tuple[str, int], ...]
-"""Limits as pairs of a name and a value, sorted by name. Times are in milliseconds."""
-
-
-@dataclass(frozen=True, slots=True)
-class Usage:
-    """How many attempts, repairs, time and money agents have used."""
-
-    STORED_NAMES = MappingProxyType({"repairs": "turns"})
-
-    attempts: int = 0
-    """The number of attempts that count against a limit."""
-    repairs: int = 0
-    """The number of repairs that count against a limit."""
-    time: int = 0
-    """The time during which an agent was running, in milliseconds."""
-    cost: int = 0
-    """The cost in millionths of a dollar."""
-    review_time: int = 0
-    """The part of ``time`` that reviews have used."""
-    review_cost: int = 0
-    """The part of ``cost`` that reviews have used."""
-    assumed_review_cost: int = 0
-    """The part of ``review_cost`` that was charged since a reviewer reported no cost."""
-
-    def __add__(self, other: Usage) -> Usage:
-        return Usage(
-            self.attempts + other.attempts,
-            self.repairs + other.repairs,
-            self.time + other.time,
-            self.cost + other.cost,
-            self.review_time + other.review_time,
-            self.review_cost + other.review_cost,
-            self.assumed_review_cost + other.assumed_review_cost,
-        )
-
-
-@dataclass(frozen=True, slots=True)
-class ReviewCharge:
-    """What one review by the agent of ``profile`` has used. Time and cost are as in ``AgentAttempt``."""
-
-    profile: str
-    time: int
-    cost: int | None
-    estimated: bool = False
-
-    @property
-    def usage(self) -> Usage:
-        cost = self.cost or 0
-        return Usage(
-            time=self.time,
-            cost=cost,
-            review_time=self.time,
-            review_cost=cost,
-            assumed_review_cost=cost if self.estimated else 0,
-        )
-
-
-@dataclass(frozen=True, slots=True)
-class ReviewBooking:
-    """A running review or job by the agent of ``profile``. The rest is as in ``AttemptBooking``."""
-
-    name: str
-    profile: str
-    seen: Instant
-    most_time: int
-    most_cost: int | None
-    time: int = 0
-    cost: int | None = None
-
-    @property
-    def usage(self) -> Usage:
-        """What the review has used so far."""
-        return ReviewCharge(self.profile, self.time, self.cost).usage
-
-    @property
-    def reservation(self) -> Usage:
-        """What the review takes of the daily limits until it is charged."""
-        return Usage(time=max(self.most_time, self.time), cost=max(self.most_cost or 0, self.cost or 0))
-
-
-@dataclass(frozen=True, slots=True)
-class JobBooking:
-    """The running agent of a job. The name of ``use`` is the job's lease."""
-
-    use: ReviewBooking
-    reviewed_plan: IssueId | None = None
-    """The plan that the agent reviews. Any other job counts as one of the day's attempts."""
-    taker: str = ""
-    """For a review, the agent whose runner has begun it."""
-    split_plan: IssueId | None = None
-    """The plan that the agent splits into issues."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -173,7 +74,7 @@ class AgentAttempt:
     broke_off: bool = False
     """Whether the agent did not finish the work that was pushed."""
     set_up_fault: SetUpFault | None = None
-    reviews: tuple[ReviewCharge, ...] = ()
+    reviews: tuple[Charge, ...] = ()
     """The reviews that have ended. They are not part of ``time`` and ``cost``."""
     triggers: tuple[RepairTrigger, ...] = ()
     """What a repair was started for."""
@@ -268,140 +169,7 @@ class Run:
         return False
 
 
-@dataclass(frozen=True, slots=True)
-class AttemptBooking:
-    """A running attempt as it is booked on its profile's account, with its usage so far and its allowance."""
-
-    STORED_NAMES = MappingProxyType({"is_repair": "turn"})
-
-    item: IssueId
-    token: Index
-    runner: str
-    slot: str
-    digest: str
-    """The SHA-256 digest of the token of the attempt's agent."""
-    lasting: Duration
-    seen: Instant
-    """The time of the attempt's last heartbeat in the log."""
-    time: int = 0
-    """The time that the attempt has used, as last reported."""
-    cost: int | None = None
-    """The cost of the attempt, as last reported."""
-    most_time: int | None = None
-    """The time that the attempt is allowed to use."""
-    most_cost: int | None = None
-    """The cost that the attempt is allowed to reach."""
-    is_repair: bool = False
-    """Whether the attempt is a repair."""
-    declared: LimitSettings = ()
-    """The limits that the profile's file sets on the runner's machine."""
-    earlier_cost: int | None = None
-    """The largest ``most_cost`` at an earlier heartbeat."""
-    shares_pull: bool = False
-    """Whether the attempt joins a pull request that is open, or that another attempt will open."""
-    review: ReviewBooking | None = None
-
-    @property
-    def largest_allowance(self) -> int | None:
-        """The most that an agent which reports no cost may have spent.
-
-        A limit that was lowered later does not reach the running agent.
-        """
-        return pick_larger_cost(self.most_cost, self.earlier_cost)
-
-    @property
-    def usage(self) -> Usage:
-        """What the attempt has used so far, counting itself as one attempt or one repair."""
-        return Usage(int(not self.is_repair), int(self.is_repair), self.time, self.cost or 0)
-
-
-@dataclass(frozen=True, slots=True)
-class ProfilePause:
-    """A pause during which a profile starts no attempts.
-
-    After a fault, the profile is tried again at ``until``, and this record stays until the profile has
-    worked.
-    """
-
-    cause: AgentAttemptEnding | None = None
-    """One of ``PROFILE_FAULTS``, or ``None`` if a person asked for the pause."""
-    until: Instant | None = None
-    faults: int = 0
-    """How many faults came in a row."""
-    only: IssueId | None = None
-    """The only issue that has shown the fault so far. That issue may just be hard, so other issues can still start."""
-
-    def is_in_force(self, now: Instant) -> bool:
-        return self.until is None or now < self.until
-
-
-@dataclass(frozen=True, slots=True)
-class RunnerBackoff:
-    """A period in which a runner starts no attempts, because its machine had faults."""
-
-    runner: str
-    repo: RepoId | None
-    """The repository in which the runner starts nothing, or None for all repositories."""
-    cause: AgentAttemptEnding
-    faults: int
-    """How many faults the runner's machine had in a row."""
-    until: Instant
-    """When the runner tries again."""
-    since: Instant = Instant(0)
-    """For a failure of the base branch, when the first of the consecutive failures was seen."""
-    lacks_bubblewrap: bool = False
-    """Whether the cause is that bubblewrap does not start."""
-
-    def is_in_force(self, now: Instant) -> bool:
-        """Return whether the runner must still hold back at ``now``.
-
-        A backoff for a failing base branch does not expire, since that base would waste an agent. At
-        ``until`` the runner tests the base without an agent instead, and reports the result.
-        """
-        return self.cause is AgentAttemptEnding.BASE_FAILED or now < self.until
-
-
-@dataclass(frozen=True, slots=True)
-class ProfileAccount:
-    """The limits of one agent profile, and what the profile has used."""
-
-    declared: LimitSettings = ()
-    """The limits that the profile's file declared at the last start."""
-    chosen: LimitSettings = ()
-    """The limits that a person has set."""
-    pause: ProfilePause | None = None
-    day: int = 0
-    """The day (UTC) that ``today`` refers to."""
-    today: Usage = Usage()
-    """The usage of the attempts that ended on ``day``.
-
-    It is stored apart from the issues, so that deleting an issue resets nothing.
-    """
-    running: tuple[AttemptBooking, ...] = ()
-    backoffs: tuple[RunnerBackoff, ...] = ()
-    opened: int = 0
-    """How many pull requests the profile has ever opened."""
-    jobs: tuple[JobBooking, ...] = ()
-
-
-def _update_account_after_transfer(account: ProfileAccount, item: IssueId, new_item: IssueId) -> ProfileAccount:
-    """Return ``account`` with its bookings for the transferred ``item`` pointing to ``new_item``."""
-    if all(booking.item != item for booking in account.running):
-        return account
-    running = (replace(booking, item=new_item) if booking.item == item else booking for booking in account.running)
-    return replace(account, running=tuple(running))
-
-
 AGENT_RUNS = FeatureTable("agent_runs", IssueId, Run, carried=prefer_new_item_row)
-PROFILE_ACCOUNTS = FeatureTable(
-    "accounts", str, ProfileAccount, item=lambda *_: PROFILES_PLACEHOLDER_ITEM, moved=_update_account_after_transfer
-)
-"""The account of each profile, keyed by the profile's name, which is an agent's name."""
-
-
-def pick_larger_cost(cost: int | None, other: int | None) -> int | None:
-    """Return the larger of two costs, ignoring None. The result is None only if both are None."""
-    return max((candidate for candidate in (cost, other) if candidate is not None), default=None)
 
 
 def find_attempt(run: Run | None, profile: str, token: Index) -> AgentAttempt | None:
@@ -436,37 +204,6 @@ def are_in_one_chain(profile: str, other: str, item: IssueId, state: State) -> b
     """Return whether one of two profiles is a fallback of the other, for the runner that last worked on ``item``."""
     run = AGENT_RUNS.of(state).get(item)
     return run is not None and profile in run.chain and other in run.chain
-
-
-def get_profile_account(profile: str, state: State) -> ProfileAccount:
-    """Return the account of ``profile``, or an empty one if it has none yet."""
-    return PROFILE_ACCOUNTS.of(state).get(profile, ProfileAccount())
-
-
-def find_booking(profile: str, token: Index, state: State) -> AttemptBooking | None:
-    """Return the booking of the running attempt of ``profile`` with the claim ``token``, or None if there is none."""
-    running = get_profile_account(profile, state).running
-    return next((booking for booking in running if booking.token == token), None)
-
-
-def list_job_bookings(state: State) -> list[JobBooking]:
-    return [booking for _, account in sorted(PROFILE_ACCOUNTS.of(state).items()) for booking in account.jobs]
-
-
-def find_job_booking(lease: str, state: State) -> JobBooking | None:
-    return next((booking for booking in list_job_bookings(state) if booking.use.name == lease), None)
-
-
-def get_usage_today(account: ProfileAccount, now: Instant) -> Usage:
-    """Return the usage of the attempts of ``account`` that ended today (UTC).
-
-    Setting the clock back does not reset the usage.
-    """
-    return account.today if account.day >= now // DAY else Usage()
-
-
-def add_usage_today(account: ProfileAccount, use: Usage, now: Instant) -> ProfileAccount:
-    return replace(account, day=max(account.day, now // DAY), today=get_usage_today(account, now) + use)
 
 
 def find_last_set_up_fault(repo: RepoId, state: State) -> SetUpFault | None:

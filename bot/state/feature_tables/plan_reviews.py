@@ -7,7 +7,7 @@ from enum import StrEnum
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Instant, IssueId, RepoId, TextId
-from bot.state.feature_tables.attempts import Usage
+from bot.state.feature_tables.bookings import Usage
 from bot.state.tables import FeatureTable
 
 PullHeads = tuple[tuple[IssueId, str], ...]

@@ -15,7 +15,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.commits import tip
 from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import recover_state
-from bot.state.feature_tables.attempts import get_profile_account
+from bot.state.feature_tables.accounts import get_profile_account
 from bot.text.section import find_section
 from tests.end_to_end.up.laptop import AGENT
 from tests.end_to_end.up.left_laptop import move_clocks, restore_laptop

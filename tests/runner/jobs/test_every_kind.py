@@ -20,7 +20,7 @@ from bot.runner_api import runs
 from bot.runner_api.agent_tools import AgentRow
 from bot.runner_api.jobs import ReportResult
 from bot.runner_api.operations import REPORT_JOB, TAKE_JOB
-from bot.state.feature_tables.attempts import list_job_bookings
+from bot.state.feature_tables.accounts import list_job_bookings
 from bot.system.tasks import cancel_and_wait
 from tests.runner.jobs.scenes import SCENES
 from tests.runner_calls import EVERYBODY

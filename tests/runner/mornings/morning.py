@@ -31,7 +31,7 @@ from bot.runner.git.workspaces import WorkspaceStore
 from bot.runner.slots import AgentRunner
 from bot.runner_api import runs
 from bot.runner_api.operations import ENROLL
-from bot.state.feature_tables.attempts import get_profile_account
+from bot.state.feature_tables.accounts import get_profile_account
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.system.tasks import cancel_and_wait
 from bot.toolchains.project_command import place_in_root

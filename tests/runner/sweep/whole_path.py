@@ -21,7 +21,8 @@ from bot.runner.jobs import loop
 from bot.runner.slots import AgentRunner
 from bot.runner_api import runs
 from bot.runner_api.operations import TAKE_JOB
-from bot.state.feature_tables.attempts import AGENT_RUNS, get_profile_account
+from bot.state.feature_tables.accounts import get_profile_account
+from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.state.feature_tables.pin_rehearsals import is_rehearsal_due

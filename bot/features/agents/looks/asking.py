@@ -11,7 +11,7 @@ from bot.orchestrator.jobs.poster import JobPoster
 from bot.record.draft import CrewFault
 from bot.record.looks import LOOK_KIND, Look, LookQuestion, Sighting
 from bot.runner_api.looks import LookFailure, LookInput, LookReport, LookTarget
-from bot.state.feature_tables.attempts import get_profile_account
+from bot.state.feature_tables.accounts import get_profile_account
 from bot.state.feature_tables.job_waits import JobObstacle
 
 

@@ -7,24 +7,24 @@ from bot.features.agents.runs.fault_backoff import apply_base_result, update_bac
 from bot.record.clients import INTERRUPTIONS, NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
-from bot.state.feature_tables.attempts import (
-    AGENT_RUNS,
-    MAX_ATTEMPTS_KEPT,
+from bot.state.feature_tables.accounts import (
     PROFILE_ACCOUNTS,
     PROFILES_PLACEHOLDER_ITEM,
-    AgentAttempt,
-    AttemptBooking,
-    InterventionReason,
-    LimitSettings,
     ProfilePause,
-    Run,
-    SetUpFault,
-    Usage,
-    find_attempt,
     find_booking,
     get_profile_account,
     get_usage_today,
 )
+from bot.state.feature_tables.attempts import (
+    AGENT_RUNS,
+    MAX_ATTEMPTS_KEPT,
+    AgentAttempt,
+    InterventionReason,
+    Run,
+    SetUpFault,
+    find_attempt,
+)
+from bot.state.feature_tables.bookings import AttemptBooking, LimitSettings, Usage
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.deliveries import Delivery
 from bot.state.feature_tables.joint_runs import list_pull_members

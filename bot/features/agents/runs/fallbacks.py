@@ -9,7 +9,8 @@ from collections.abc import Callable, Sequence
 from bot.basics.vocabulary import Instant
 from bot.features.agents.runs.limits import ProfileBudget, build_budget
 from bot.record.clients import AgentAttemptEnding
-from bot.state.feature_tables.attempts import AGENT_RUNS, AttemptBooking, InterventionReason, Run
+from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason, Run
+from bot.state.feature_tables.bookings import AttemptBooking
 from bot.state.model import State
 
 USED_UP_LIMITS = (

@@ -7,7 +7,9 @@ from bot.basics.backoff import compute_backoff
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Duration, Instant, IssueId, RepoId
 from bot.record.clients import BASE_FAULTS, MACHINE_FAULTS, PROFILE_FAULTS, AgentAttemptEnding
-from bot.state.feature_tables.attempts import AttemptBooking, ProfileAccount, ProfilePause, RunnerBackoff, SetUpFault
+from bot.state.feature_tables.accounts import ProfileAccount, ProfilePause, RunnerBackoff
+from bot.state.feature_tables.attempts import SetUpFault
+from bot.state.feature_tables.bookings import AttemptBooking
 
 INITIAL_BACKOFF = Duration(60_000)
 MAX_BACKOFF = Duration(30 * 60_000)

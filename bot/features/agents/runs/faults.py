@@ -8,7 +8,8 @@ from collections.abc import Collection, Iterator
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Instant, IssueId, RepoId
 from bot.record.clients import BASE_FAULTS, NOT_STARTED_ENDINGS, AgentAttemptEnding
-from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS, AgentAttempt, get_profile_account
+from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS, get_profile_account
+from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
 from bot.state.feature_tables.repairs import find_pull_to_repair
 from bot.state.feature_tables.run_requests import is_run_requested, lacks_required_label
 from bot.state.model import State

@@ -24,7 +24,8 @@ from bot.features.agents.runs.reviews import rules as review_rules
 from bot.features.agents.runs.turns.request_watcher import RequestWatcher
 from bot.features.agents.runs.watcher import LostAttemptWatcher
 from bot.orchestrator.feature import Feature
-from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
+from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS
+from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.job_waits import JOB_WAITS, TOLD_REQUESTS
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS

@@ -8,23 +8,17 @@ from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Instant, IssueId, ItemState, RepoId
 from bot.features.agents.runs.turn import TurnCause
 from bot.record.clients import BASE_FAULTS
-from bot.state.feature_tables.agents import build_roster
-from bot.state.feature_tables.attempts import (
-    AGENT_RUNS,
+from bot.state.feature_tables.accounts import (
     PROFILE_ACCOUNTS,
-    AttemptBooking,
-    InterventionReason,
-    LimitSettings,
     ProfileAccount,
     ProfilePause,
-    ReviewBooking,
-    Run,
     RunnerBackoff,
-    Usage,
-    find_attempt,
     get_profile_account,
     get_usage_today,
 )
+from bot.state.feature_tables.agents import build_roster
+from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason, Run, find_attempt
+from bot.state.feature_tables.bookings import AttemptBooking, Booking, LimitSettings, Usage
 from bot.state.feature_tables.kept_workflows import find_approved_workflows
 from bot.state.feature_tables.repairs import RepairReason, find_pull_to_repair, list_repair_causes
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
@@ -65,7 +59,7 @@ class ProfileBudget:
         return pause if pause and pause.is_in_force(self.now) else None
 
     @property
-    def running_reviews(self) -> list[ReviewBooking]:
+    def running_reviews(self) -> list[Booking]:
         """The jobs that this profile's agent does now, and its reviews for attempts of any profile."""
         reviews = [booking.review for booking in list_running_bookings(self.state)]
         reviews += (job.use for job in self.account.jobs)

@@ -14,7 +14,7 @@ from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.record.merge_tests import MergeTestRegistration
-from bot.state.feature_tables.attempts import PROFILES_PLACEHOLDER_ITEM
+from bot.state.feature_tables.accounts import PROFILES_PLACEHOLDER_ITEM
 from bot.state.feature_tables.merge_tests import (
     MAX_TESTS_PER_PULL,
     MERGE_TEST_REGISTRATIONS,

@@ -7,16 +7,9 @@ from bot.orchestrator.say.log_text import LogDescription
 from bot.record.clients import INTERRUPTIONS, NOT_STARTED_ENDINGS, PUBLISHING_FAULTS, AgentAttemptEnding
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
-from bot.state.feature_tables.attempts import (
-    AGENT_RUNS,
-    PROFILE_ACCOUNTS,
-    AgentAttempt,
-    Run,
-    Usage,
-    find_attempt,
-    get_profile_account,
-    get_usage_today,
-)
+from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS, get_profile_account, get_usage_today
+from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt, Run, find_attempt
+from bot.state.feature_tables.bookings import Usage
 from bot.state.feature_tables.deliveries import Delivery
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES, PendingPush
 from bot.state.feature_tables.pull_tests import CommitResult

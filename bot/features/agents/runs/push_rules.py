@@ -29,7 +29,9 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.clients import PUBLISHING_FAULTS, AgentAttemptEnding
 from bot.record.fact import Fact, TerminalCommandAnswered
 from bot.record.inbound import Inbound
-from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILES_PLACEHOLDER_ITEM, AttemptBooking, Run, find_booking
+from bot.state.feature_tables.accounts import PROFILES_PLACEHOLDER_ITEM, find_booking
+from bot.state.feature_tables.attempts import AGENT_RUNS, Run
+from bot.state.feature_tables.bookings import AttemptBooking
 from bot.state.feature_tables.claims import CLAIMS, find_closing_pull
 from bot.state.feature_tables.deliveries import Delivery
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, has_state, list_run_members

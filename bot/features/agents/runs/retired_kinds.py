@@ -6,15 +6,8 @@ from bot.features.agents.runs.jobs.booking import JobBooked, store_booking
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
-from bot.state.feature_tables.attempts import (
-    PROFILE_ACCOUNTS,
-    JobBooking,
-    ReviewBooking,
-    ReviewCharge,
-    Usage,
-    add_usage_today,
-    get_profile_account,
-)
+from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS, add_usage_today, get_profile_account
+from bot.state.feature_tables.bookings import Booking, Charge, JobBooking, Usage
 from bot.state.feature_tables.pull_tests import CommitResult
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
@@ -50,7 +43,7 @@ class ReadingBooked(Fact):
 class PlanReviewBooking:
     plan: IssueId
     author: str
-    review: ReviewBooking
+    review: Booking
 
 
 @kind("plan-review-booked")
@@ -65,7 +58,7 @@ class PlanReviewCharged(Fact):
     """The review of ``plan`` has ended, and counts for the reviewer's day."""
 
     plan: IssueId
-    charge: ReviewCharge
+    charge: Charge
 
 
 def _charge(branch: State, profile: str, usage: Usage, index: Index, now: Instant, *, is_review: bool) -> None:
@@ -77,7 +70,7 @@ def _charge(branch: State, profile: str, usage: Usage, index: Index, now: Instan
 def _fold_reading(branch: State, fact: ReadingBooked, index: Index, now: Instant) -> None:
     _charge(branch, fact.profile, fact.charge, index, now, is_review=False)
     if old := fact.booking:
-        use = ReviewBooking(old.token, fact.profile, now, old.most_time, old.most_cost, old.time, old.cost)
+        use = Booking(old.token, fact.profile, now, old.most_time, old.most_cost, old.time, old.cost)
         store_booking(branch, JobBooked(JobBooking(use)), index, now)
 
 

@@ -50,19 +50,10 @@ from bot.record.action import Reply
 from bot.record.clients import INTERRUPTIONS, NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.record.fact import Fact, TerminalCommandAnswered
 from bot.record.inbound import Inbound
-from bot.state.feature_tables.attempts import (
-    AGENT_RUNS,
-    PROFILES_PLACEHOLDER_ITEM,
-    AgentAttempt,
-    AttemptBooking,
-    InterventionReason,
-    ProfilePause,
-    Run,
-    find_attempt,
-    find_booking,
-    pick_larger_cost,
-)
+from bot.state.feature_tables.accounts import PROFILES_PLACEHOLDER_ITEM, ProfilePause, find_booking
+from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt, InterventionReason, Run, find_attempt
 from bot.state.feature_tables.batches import BATCH_ISSUES
+from bot.state.feature_tables.bookings import AttemptBooking, pick_larger_cost
 from bot.state.feature_tables.claims import CLAIMS, Claim, ClaimHolder, find_closing_items
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.repairs import RepairReason, list_flaw_names, list_open_repair_requests

@@ -11,7 +11,8 @@ from bot.features.agents.runs.rules import estimate_time_of_lost_attempt, find_b
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.clients import AgentAttemptEnding
 from bot.record.payload import Received
-from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS, AttemptBooking
+from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS
+from bot.state.feature_tables.bookings import AttemptBooking
 from bot.state.feature_tables.claims import find_closing_pull
 from bot.state.model import State
 

@@ -14,7 +14,8 @@ from bot.features.agents.claims.comment_receipts import CommentsFetched
 from bot.record.snapshots import Actor
 from bot.runner_api.agent_tools import ContextEntry, ContextReport
 from bot.runner_api.pull_rows import ReviewRow
-from bot.state.feature_tables.attempts import AGENT_RUNS, find_booking
+from bot.state.feature_tables.accounts import find_booking
+from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import list_issues_closed_by
 from bot.state.feature_tables.comment_receipts import (
     CommentReceipt,

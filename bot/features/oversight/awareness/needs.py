@@ -52,8 +52,9 @@ from bot.features.pulls.merging.pins.pin_texts import describe_pin_stage
 from bot.features.pulls.merging.texts import describe_harm, describe_stage
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import PROFILE_FAULTS
+from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS
 from bot.state.feature_tables.agents import find_agent_by_name
-from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS
+from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.consent import list_request_waits
 from bot.state.feature_tables.job_waits import JOB_WAITS, JobObstacle, find_untaken_job

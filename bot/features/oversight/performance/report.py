@@ -10,7 +10,7 @@ from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import HOUR, IssueId
 from bot.features.oversight.performance.samples import Sample, SampleCollector
 from bot.features.oversight.performance.slots import list_work_of_plan
-from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR
+from bot.state.feature_tables.bookings import MICROS_PER_DOLLAR
 from bot.state.repo_settings import find_master_issues
 
 TARGET_SHARE = 0.8

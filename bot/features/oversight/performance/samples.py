@@ -30,7 +30,7 @@ from bot.record.fact import Fact, TerminalCommandAnswered
 from bot.record.inbound import CommentWritten, Inbound, ItemWritten, TerminalCommandSubmitted
 from bot.record.payload import Decided, Received
 from bot.state.feature_tables.agents import find_agent_by_bot_login
-from bot.state.feature_tables.attempts import JobBooking
+from bot.state.feature_tables.bookings import JobBooking
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER
 from bot.state.fold.evolve import is_decision_current
 from bot.state.model import State

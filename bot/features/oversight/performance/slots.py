@@ -13,16 +13,11 @@ from bot.features.agents.runs.turns.eligibility import Eligibility
 from bot.features.agents.runs.turns.live_facts import Runner
 from bot.features.oversight.performance.progress import NO_WORK_STATUS, StatusTracker
 from bot.record.clients import NOT_STARTED_ENDINGS, AgentAttemptEnding
+from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS, ProfileAccount
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
 from bot.state.feature_tables.approvals import find_current_approval
-from bot.state.feature_tables.attempts import (
-    AGENT_RUNS,
-    PROFILE_ACCOUNTS,
-    AgentAttempt,
-    AttemptBooking,
-    ProfileAccount,
-    find_attempt,
-)
+from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt, find_attempt
+from bot.state.feature_tables.bookings import AttemptBooking
 from bot.state.model import State
 from bot.work.graph import find_reachable
 from bot.work.status import build_work_for_readers

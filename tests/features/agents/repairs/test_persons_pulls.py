@@ -16,7 +16,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
 from bot.runner_api.agent_tools import Context, Next
-from bot.state.feature_tables.attempts import get_profile_account
+from bot.state.feature_tables.accounts import get_profile_account
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.merge_tests import MergedFiles, MergeTest, MergeTestOutcome, NamedFailures

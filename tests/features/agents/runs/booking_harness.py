@@ -2,14 +2,9 @@
 
 from bot.basics.vocabulary import Relation
 from bot.record.snapshots import Branches
-from bot.state.feature_tables.attempts import (
-    AGENT_RUNS,
-    PROFILE_ACCOUNTS,
-    AgentAttempt,
-    AttemptBooking,
-    ProfileAccount,
-    Run,
-)
+from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS, ProfileAccount
+from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt, Run
+from bot.state.feature_tables.bookings import AttemptBooking
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import CLAIMS, Claim, ClaimHolder
 from bot.state.feature_tables.repairs import REPAIRS, RepairState, Request

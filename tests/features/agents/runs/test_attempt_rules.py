@@ -10,15 +10,9 @@ from bot.features.agents.runs.limits import build_budget
 from bot.features.agents.runs.service.handlers import _should_log_heartbeat
 from bot.features.agents.runs.turns.guard import count_closed_pulls
 from bot.record.clients import AgentAttemptEnding as Ending
-from bot.state.feature_tables.attempts import (
-    AGENT_RUNS,
-    InterventionReason,
-    ProfilePause,
-    RunnerBackoff,
-    Usage,
-    find_intervention_reason,
-    get_profile_account,
-)
+from bot.state.feature_tables.accounts import ProfilePause, RunnerBackoff, get_profile_account
+from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason, find_intervention_reason
+from bot.state.feature_tables.bookings import Usage
 from bot.state.feature_tables.claims import CLAIMS, Claim, ClaimHolder
 from tests.features.agents.runs.booking_harness import (
     LASTING,

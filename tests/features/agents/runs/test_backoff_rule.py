@@ -4,7 +4,8 @@ import pytest
 
 from bot.features.agents.runs.fault_backoff import apply_base_result, compute_next_try, update_backoffs, update_pause
 from bot.record.clients import AgentAttemptEnding as Ending
-from bot.state.feature_tables.attempts import ProfileAccount, ProfilePause, RunnerBackoff, SetUpFault
+from bot.state.feature_tables.accounts import ProfileAccount, ProfilePause, RunnerBackoff
+from bot.state.feature_tables.attempts import SetUpFault
 from tests.features.agents.runs.booking_harness import RUNNER, book
 from tests.state.harness import API, ISSUE, NOW, OTHER_ISSUE, WEB
 

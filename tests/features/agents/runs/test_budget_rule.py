@@ -14,7 +14,9 @@ from bot.features.agents.runs.turn import TurnCause
 from bot.record.clients import AgentAttemptEnding as Ending
 from bot.record.policy import Agent, WorkerSkillProfile
 from bot.runner_api.runs import ProfileLimits
-from bot.state.feature_tables.attempts import ProfilePause, ReviewBooking, Run, RunnerBackoff, Usage
+from bot.state.feature_tables.accounts import ProfilePause, RunnerBackoff
+from bot.state.feature_tables.attempts import Run
+from bot.state.feature_tables.bookings import Booking, Usage
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, RunRequest
 from tests.features.agents.runs.booking_harness import (
     PROFILE,
@@ -53,7 +55,7 @@ def build_own_budget(limits=None, *rows, **account):
 
 
 def book_with_review(reviewer, **fields):
-    return book(OTHER_ISSUE, 11, review=ReviewBooking("first", reviewer, NOW, 30, 40, time=3, cost=4), **fields)
+    return book(OTHER_ISSUE, 11, review=Booking("first", reviewer, NOW, 30, 40, time=3, cost=4), **fields)
 
 
 def test_chosen_limits_count_before_those_of_the_file_and_those_before_the_defaults():

@@ -6,7 +6,9 @@ from bot.basics.frozen import replace
 from bot.features.agents.runs.fallbacks import can_run_soon, choose_profile
 from bot.features.agents.runs.limits import build_budget
 from bot.record.clients import AgentAttemptEnding as Ending
-from bot.state.feature_tables.attempts import ProfilePause, Run, RunnerBackoff, Usage
+from bot.state.feature_tables.accounts import ProfilePause, RunnerBackoff
+from bot.state.feature_tables.attempts import Run
+from bot.state.feature_tables.bookings import Usage
 from tests.features.agents.runs.booking_harness import PROFILE, RUNNER, build_account_row, build_attempt
 from tests.state.harness import API, NOW, build_state
 

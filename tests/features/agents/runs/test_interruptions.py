@@ -18,8 +18,9 @@ from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.freshness import StalenessSummary
 from bot.record.clients import AgentAttemptEnding as Ending
 from bot.record.snapshots import Marks
+from bot.state.feature_tables.accounts import ProfilePause
 from bot.state.feature_tables.approvals import APPROVALS, EDITS, AgentWorkApproval, DescriptionEdit
-from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason, ProfilePause, Run
+from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason, Run
 from bot.state.feature_tables.claims import CLAIMS, Claim
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JointRunMember

@@ -7,12 +7,14 @@ from bot.features.agents.runs.jobs.booking import JobStartCalled, JobUseCalled, 
 from bot.features.agents.runs.limits import build_budget
 from bot.features.agents.runs.reviews.rules import LOG_INTERVAL, MAX_READING_TIME, is_worth_logging
 from bot.record.clients import AgentAttemptEnding as Ending
-from bot.state.feature_tables.attempts import JobBooking, ProfilePause, ReviewBooking, Run, Usage, get_profile_account
+from bot.state.feature_tables.accounts import ProfilePause, get_profile_account
+from bot.state.feature_tables.attempts import Run
+from bot.state.feature_tables.bookings import Booking, JobBooking, Usage
 from tests.features.agents.runs.booking_harness import PROFILE, book, build_account_row
 from tests.state.harness import ISSUE, NOW, apply_facts, build_situation, build_state
 
 START = JobStartCalled(PROFILE, "lease", (("dollars", 50),))
-USE = ReviewBooking("lease", PROFILE, NOW, most_time=100, most_cost=50, time=5)
+USE = Booking("lease", PROFILE, NOW, most_time=100, most_cost=50, time=5)
 JOB = JobBooking(USE)
 OTHER_JOB = JobBooking(replace(USE, name="other"))
 OTHER_REVIEW = replace(OTHER_JOB, reviewed_plan=ISSUE)

@@ -8,7 +8,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
-from bot.state.feature_tables.attempts import get_profile_account
+from bot.state.feature_tables.accounts import get_profile_account
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.repairs import list_flaw_names
 from tests.features.agents.runs.joint_harness import API, JointHarness, get_short_item_name

@@ -15,7 +15,7 @@ from bot.orchestrator.jobs.job import JobView
 from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import ModelReview, ReviewFailure
 from bot.runner_api import runs
-from bot.state.feature_tables.attempts import list_job_bookings
+from bot.state.feature_tables.accounts import list_job_bookings
 from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, BranchInspection
 from bot.state.feature_tables.merges import is_awaiting_merge
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReviewStage

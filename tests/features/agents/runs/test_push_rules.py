@@ -10,7 +10,9 @@ from bot.features.agents.runs.push_facts import PushAbandoned, PushCalled, Pushe
 from bot.features.agents.runs.push_rules import decide_push, find_pull_for_pending_push
 from bot.features.agents.runs.rules import decide_runner_call
 from bot.record.clients import AgentAttemptEnding as Ending
-from bot.state.feature_tables.attempts import AGENT_RUNS, Usage, get_profile_account
+from bot.state.feature_tables.accounts import get_profile_account
+from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.bookings import Usage
 from bot.state.feature_tables.claims import CLAIMS, Claim
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.joint_runs import JointRunMember

@@ -19,7 +19,8 @@ from bot.github.port import GitHubAnswer
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api.reviews import ReportReview
 from bot.runner_api.runs import ProfileLimits
-from bot.state.feature_tables.attempts import ProfilePause, ReviewBooking
+from bot.state.feature_tables.accounts import ProfilePause
+from bot.state.feature_tables.bookings import Booking
 from bot.state.feature_tables.claims import CLAIMS, Claim, ClaimStage
 from tests.api.caller_harness import AccessHarness, RecordingCalls, build_agent_rows
 from tests.features.agents.runs.booking_harness import (
@@ -109,7 +110,7 @@ async def test_runner_gives_back_only_the_attempts_that_it_names_of_its_own_prof
     ids=["no news", "new cost", "last", "of another review", "reviewer is paused"],
 )
 async def test_report_of_a_review_is_logged_if_it_has_news_and_a_pause_stops_it(report, pause, logged, may_go_on):
-    review = ReviewBooking(name="first", profile="critic", most_time=60_000, most_cost=None, seen=NOW, time=1_000)
+    review = Booking(name="first", profile="critic", most_time=60_000, most_cost=None, seen=NOW, time=1_000)
     rows = (*build_agent_rows(), build_account_row(profile="critic", pause=pause))
     caller = await AccessHarness(add_rows(build_running_state(book(review=review)), *rows)).build_caller()
     calls = RecordingCalls()

@@ -16,15 +16,9 @@ from bot.features.agents.runs.reviews.rules import (
 )
 from bot.features.agents.runs.rules import decide_runner_call
 from bot.record.clients import AgentAttemptEnding as Ending
-from bot.state.feature_tables.attempts import (
-    AGENT_RUNS,
-    ProfilePause,
-    ReviewBooking,
-    ReviewCharge,
-    Usage,
-    find_booking,
-    get_profile_account,
-)
+from bot.state.feature_tables.accounts import ProfilePause, find_booking, get_profile_account
+from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.bookings import Booking, Charge, Usage
 from tests.features.agents.runs.booking_harness import (
     PROFILE,
     TOKEN,
@@ -37,7 +31,7 @@ from tests.features.agents.runs.booking_harness import (
 from tests.state.harness import ISSUE, NOW, OTHER_ISSUE, add_rows, apply_facts, build_situation
 
 START = ReviewStartCalled(ISSUE, PROFILE, TOKEN, "first", "judge", (), time=10, cost=20)
-REVIEW = ReviewBooking("first", "judge", NOW, most_time=100, most_cost=50)
+REVIEW = Booking("first", "judge", NOW, most_time=100, most_cost=50)
 
 
 def build_judge_row(limits=None, **fields):
@@ -83,7 +77,7 @@ def test_review_may_use_what_the_issue_and_the_reviewers_own_limits_leave(author
     ("earlier", "is_booked"), [(MAX_REVIEWS_PER_ATTEMPT - 1, True), (MAX_REVIEWS_PER_ATTEMPT, False)]
 )
 def test_attempt_gets_a_limited_number_of_reviews(earlier, is_booked):
-    run = build_run_row(build_attempt(reviews=(ReviewCharge("judge", 0, 0),) * earlier))
+    run = build_run_row(build_attempt(reviews=(Charge("judge", 0, 0),) * earlier))
     state = decide(add_rows(build_running_state(), run), START)
     assert bool(find_booking(PROFILE, TOKEN, state).review) is is_booked
 
@@ -100,7 +94,7 @@ def test_attempt_gets_a_limited_number_of_reviews(earlier, is_booked):
 )
 def test_lost_review_is_charged_the_most_that_it_can_have_used(fields, charge):
     [charged] = charge_lost_review(PROFILE, book(review=replace(REVIEW, **fields)), NOW)
-    assert charged.charge == ReviewCharge("judge", *charge)
+    assert charged.charge == Charge("judge", *charge)
 
 
 @pytest.mark.parametrize(

@@ -13,7 +13,8 @@ from bot.features.agents.runs.limits import build_budget
 from bot.features.agents.runs.reviews.facts import ReviewStartCalled
 from bot.features.agents.runs.reviews.rules import ReviewRefusal, book_review
 from bot.features.agents.runs.rules import apply_heartbeat
-from bot.state.feature_tables.attempts import AGENT_RUNS, Run, Usage
+from bot.state.feature_tables.attempts import AGENT_RUNS, Run
+from bot.state.feature_tables.bookings import Usage
 from tests.features.agents.runs.booking_harness import PROFILE, RUNNER, book, build_account_row, build_attempt
 from tests.state.harness import API, TODAY, add_rows, build_state
 

@@ -12,7 +12,8 @@ from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import agent_tools as tools
 from bot.runner_api import runs
-from bot.state.feature_tables.attempts import AGENT_RUNS, get_profile_account
+from bot.state.feature_tables.accounts import get_profile_account
+from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.holds import find_open_question

@@ -13,18 +13,14 @@ from bot.orchestrator.say.log_text import LogDescription
 from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
-from bot.state.feature_tables.attempts import (
+from bot.state.feature_tables.accounts import (
     PROFILE_ACCOUNTS,
     PROFILES_PLACEHOLDER_ITEM,
-    JobBooking,
-    LimitSettings,
-    ReviewBooking,
-    ReviewCharge,
-    Usage,
     add_usage_today,
     find_job_booking,
     get_profile_account,
 )
+from bot.state.feature_tables.bookings import Booking, Charge, JobBooking, LimitSettings, Usage
 from bot.state.feature_tables.planning_usage import PlanningUsage, add_planning_usage
 from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
@@ -73,7 +69,7 @@ class JobCharged(Fact):
     """The job of ``booking`` has ended, and counts for its profile's day."""
 
     booking: JobBooking
-    charge: ReviewCharge
+    charge: Charge
 
     @property
     def usage(self) -> Usage:
@@ -82,10 +78,10 @@ class JobCharged(Fact):
         return Usage(attempts=int(self.charge.time > 0), time=self.charge.time, cost=self.charge.cost or 0)
 
 
-def allot_use(token: str, budget: ProfileBudget) -> ReviewBooking:
+def allot_use(token: str, budget: ProfileBudget) -> Booking:
     """Return the time and the money that a job gets of ``budget``."""
     most_time, most_cost = budget.compute_job_allowance()
-    return ReviewBooking(
+    return Booking(
         name=token,
         profile=budget.profile,
         seen=budget.now,

@@ -11,7 +11,7 @@ from bot.orchestrator.jobs.job import Job, JobView, Readiness, Taker
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
-from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS, find_job_booking, list_job_bookings
+from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS, find_job_booking, list_job_bookings
 from bot.state.feature_tables.drops import DROPS
 from bot.state.feature_tables.job_waits import JOB_WAITS, JobWait
 from bot.state.feature_tables.merges import MERGE_REQUESTS

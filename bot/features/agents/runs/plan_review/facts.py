@@ -4,10 +4,8 @@ from bot.basics.vocabulary import Index, Instant, IssueId, TextId
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
-from bot.state.feature_tables.attempts import (
-    PROFILES_PLACEHOLDER_ITEM,
-    LimitSettings,
-)
+from bot.state.feature_tables.accounts import PROFILES_PLACEHOLDER_ITEM
+from bot.state.feature_tables.bookings import LimitSettings
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview, PlanReviewStage
 from bot.state.fold.facts import FactFold
 from bot.state.model import State

@@ -13,7 +13,7 @@ from bot.findings.stored import read_plan_objections
 from bot.findings.wording import word_finding
 from bot.orchestrator.say.audience import Audience
 from bot.record.proof import ReviewObjection
-from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR
+from bot.state.feature_tables.bookings import MICROS_PER_DOLLAR
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview, PlanReviewStage
 from bot.state.views import get_issue_ref
 from bot.text.markdown.strip import strip_markdown

@@ -18,13 +18,8 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import Inbound
 from bot.record.kind import Fact
-from bot.state.feature_tables.attempts import (
-    PROFILES_PLACEHOLDER_ITEM,
-    JobBooking,
-    Usage,
-    find_job_booking,
-    list_job_bookings,
-)
+from bot.state.feature_tables.accounts import PROFILES_PLACEHOLDER_ITEM, find_job_booking, list_job_bookings
+from bot.state.feature_tables.bookings import JobBooking, Usage
 from bot.state.feature_tables.merges import MERGE_REQUESTS, find_merge_request
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview, PlanReviewStage, PullHeads
 from bot.state.keys import make_item_key

@@ -5,16 +5,9 @@ from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
-from bot.state.feature_tables.attempts import (
-    AGENT_RUNS,
-    PROFILE_ACCOUNTS,
-    AttemptBooking,
-    LimitSettings,
-    ReviewCharge,
-    add_usage_today,
-    find_booking,
-    get_profile_account,
-)
+from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS, add_usage_today, find_booking, get_profile_account
+from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.bookings import AttemptBooking, Charge, LimitSettings
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 
@@ -63,7 +56,7 @@ class ReviewCharged(Fact):
     item: IssueId
     profile: str
     token: Index
-    charge: ReviewCharge
+    charge: Charge
 
 
 @kind("reviewer-limits-declared")

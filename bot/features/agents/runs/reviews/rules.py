@@ -19,18 +19,9 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import Inbound
 from bot.record.kind import Fact
-from bot.state.feature_tables.attempts import (
-    AGENT_RUNS,
-    PROFILES_PLACEHOLDER_ITEM,
-    AttemptBooking,
-    LimitSettings,
-    ReviewBooking,
-    ReviewCharge,
-    find_attempt,
-    find_booking,
-    get_profile_account,
-    pick_larger_cost,
-)
+from bot.state.feature_tables.accounts import PROFILES_PLACEHOLDER_ITEM, find_booking, get_profile_account
+from bot.state.feature_tables.attempts import AGENT_RUNS, find_attempt
+from bot.state.feature_tables.bookings import AttemptBooking, Booking, Charge, LimitSettings, pick_larger_cost
 from bot.state.keys import make_item_key
 from bot.state.model import State
 
@@ -99,7 +90,7 @@ def book_review(
     booking = replace(booking, time=max(call.time, booking.time), cost=pick_larger_cost(call.cost, booking.cost))
     time_left = reviewer.compute_left_for_review("minutes", author, booking)
     cost_left = reviewer.compute_left_for_review("dollars", author, booking)
-    review = ReviewBooking(
+    review = Booking(
         name=call.name,
         profile=call.reviewer,
         seen=now,
@@ -129,23 +120,23 @@ def charge_lost_review(profile: str, booking: AttemptBooking, now: Instant) -> t
     return (ReviewCharged(booking.item, profile, booking.token, charge),)
 
 
-def estimate_lost_time(review: ReviewBooking, now: Instant) -> int:
+def estimate_lost_time(review: Booking, now: Instant) -> int:
     """Return the most time that an agent can have used whose end was never reported."""
     unlogged_time = min(now - review.seen, LOG_INTERVAL, review.most_time - review.time)
     return review.time and review.time + max(0, unlogged_time)
 
 
-def is_worth_logging(time: int, cost: int | None, booking: ReviewBooking) -> bool:
+def is_worth_logging(time: int, cost: int | None, booking: Booking) -> bool:
     """Return whether a runner that is lost after this report would be charged too little without it."""
     has_begun = time > 0 and not booking.time
     return has_begun or time - booking.time >= LOG_INTERVAL or cost != booking.cost
 
 
-def build_review_charge(review: ReviewBooking) -> ReviewCharge:
+def build_review_charge(review: Booking) -> Charge:
     # As in an attempt, an agent that ran and reported no cost is charged its allowance.
     if review.cost is None and review.time and review.most_cost is not None:
-        return ReviewCharge(review.profile, review.time, review.most_cost, estimated=True)
-    return ReviewCharge(review.profile, review.time, review.cost)
+        return Charge(review.profile, review.time, review.most_cost, estimated=True)
+    return Charge(review.profile, review.time, review.cost)
 
 
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:

@@ -10,7 +10,8 @@ from bot.record.codec import encode_document
 from bot.record.proof import UnpublishedChange, clean_proof
 from bot.record.text import Text
 from bot.runner_api.runs import PushedWork, RunnerJob
-from bot.state.feature_tables.attempts import AGENT_RUNS, AttemptBooking, find_attempt
+from bot.state.feature_tables.attempts import AGENT_RUNS, find_attempt
+from bot.state.feature_tables.bookings import AttemptBooking
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery, map_weakening_commits
 from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.feature_tables.repairs import is_repair_for_whole_pull

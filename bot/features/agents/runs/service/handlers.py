@@ -69,16 +69,10 @@ from bot.runner_api.consent import Allow, AllowResult, CheckPushes, CheckWords
 from bot.runner_api.jobs import ReportJob, ReportResult, TakeJob, TakeResult
 from bot.runner_api.reviews import BeginReview, ReportReview, ReviewAllowance
 from bot.runner_api.runs import describe_hold
+from bot.state.feature_tables.accounts import find_booking
 from bot.state.feature_tables.agents import find_agent_by_name
-from bot.state.feature_tables.attempts import (
-    AGENT_RUNS,
-    MICROS_PER_DOLLAR,
-    AttemptBooking,
-    SetUpFault,
-    find_attempt,
-    find_booking,
-    find_intervention_reason,
-)
+from bot.state.feature_tables.attempts import AGENT_RUNS, SetUpFault, find_attempt, find_intervention_reason
+from bot.state.feature_tables.bookings import MICROS_PER_DOLLAR, AttemptBooking
 from bot.state.feature_tables.claims import find_closing_pull
 from bot.state.feature_tables.consent import list_request_waits
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS

@@ -7,8 +7,9 @@ from bot.features.agents.runs.limits import build_budget
 from bot.features.agents.runs.push_guard import WAITS_TO_MERGE_MESSAGE, would_push_to_pull_awaiting_merge
 from bot.orchestrator.runtime.freshness import StalenessSummary
 from bot.record.clients import AgentAttemptEnding
-from bot.state.feature_tables.attempts import AttemptBooking, ProfilePause
+from bot.state.feature_tables.accounts import ProfilePause
 from bot.state.feature_tables.batches import find_accepted_no_change
+from bot.state.feature_tables.bookings import AttemptBooking
 from bot.state.feature_tables.holds import QUESTIONS
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.repairs import has_withheld_question

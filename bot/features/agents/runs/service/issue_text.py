@@ -12,7 +12,7 @@ from bot.github import reader
 from bot.github.objects import FetchedItem
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.approvals import EDITS
-from bot.state.feature_tables.attempts import AttemptBooking
+from bot.state.feature_tables.bookings import AttemptBooking
 from bot.state.feature_tables.claims import find_closing_pull, get_stored_marks
 from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.repairs import is_persons_pull

@@ -16,12 +16,8 @@ from bot.findings.of_commits import list_commits_to_restore
 from bot.findings.stored import read_proof
 from bot.record.reverts import RevertTask
 from bot.runner_api import runs as types
-from bot.state.feature_tables.attempts import (
-    AGENT_RUNS,
-    MICROS_PER_DOLLAR,
-    AttemptBooking,
-    Run,
-)
+from bot.state.feature_tables.attempts import AGENT_RUNS, Run
+from bot.state.feature_tables.bookings import MICROS_PER_DOLLAR, AttemptBooking
 from bot.state.feature_tables.drops import DropStage, list_dropped_bases, list_pending_drops
 from bot.state.feature_tables.holds import QUESTIONS
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull

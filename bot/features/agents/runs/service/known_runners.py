@@ -13,8 +13,10 @@ from bot.features.agents.runs.turns.live_facts import Runner
 from bot.record.looks import COPY_PROFILE
 from bot.record.reverts import REVERT_PROFILE
 from bot.runner_api import runs as types
+from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
-from bot.state.feature_tables.attempts import AGENT_RUNS, PROFILE_ACCOUNTS, AttemptBooking, LimitSettings
+from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.bookings import AttemptBooking, LimitSettings
 from bot.state.feature_tables.run_requests import find_script
 from bot.state.model import State
 from bot.text.skills import hash_label_as_skill

@@ -13,7 +13,8 @@ from bot.features.agents.runs.repair_triggers import build_request_trigger
 from bot.features.agents.tools.pull_report import list_maintainer_texts
 from bot.record.clients import PUBLISHING_FAULTS, REMARK_REASONS
 from bot.record.text import read_span
-from bot.state.feature_tables.attempts import AGENT_RUNS, AttemptBooking, Run
+from bot.state.feature_tables.attempts import AGENT_RUNS, Run
+from bot.state.feature_tables.bookings import AttemptBooking
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.comment_receipts import get_receipt, name_comment_version, name_wish_version
 from bot.state.feature_tables.repairs import list_open_repair_requests, list_postponed_requests

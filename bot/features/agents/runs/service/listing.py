@@ -13,16 +13,9 @@ from bot.features.agents.runs.service.units import convert_settings_to_limits
 from bot.messaging.events.formats import format_timestamp
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.runner_api import runs as types
-from bot.state.feature_tables.attempts import (
-    AGENT_RUNS,
-    MICROS_PER_DOLLAR,
-    PROFILE_ACCOUNTS,
-    AgentAttempt,
-    Run,
-    Usage,
-    find_booking,
-    find_intervention_reason,
-)
+from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS, find_booking
+from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt, Run, find_intervention_reason
+from bot.state.feature_tables.bookings import MICROS_PER_DOLLAR, Usage
 from bot.state.feature_tables.pull_tests import is_run_with_token
 from bot.work.status import is_open_in_served_repo
 

@@ -5,7 +5,7 @@ from bot.features.agents.runs.limits import ProfileBudget
 from bot.features.agents.runs.turn import TurnCause
 from bot.messaging.events.formats import format_timestamp
 from bot.runner_api import runs as types
-from bot.state.feature_tables.attempts import ProfilePause, RunnerBackoff
+from bot.state.feature_tables.accounts import ProfilePause, RunnerBackoff
 from bot.work.status import WorkModel
 
 

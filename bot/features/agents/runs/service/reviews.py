@@ -13,7 +13,8 @@ from bot.features.agents.runs.service.units import (
 )
 from bot.record.draft import CrewFault
 from bot.runner_api.reviews import BeginReview, ReportReview, ReviewAllowance
-from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR, AttemptBooking, ProfilePause, find_booking
+from bot.state.feature_tables.accounts import ProfilePause, find_booking
+from bot.state.feature_tables.bookings import MICROS_PER_DOLLAR, AttemptBooking
 
 _ATTEMPT_ENDED = ReviewAllowance(fault=CrewFault.AGENT_STOPPED, detail="the attempt has ended")
 

@@ -9,7 +9,7 @@ from bot.features.agents.runs.plan_review.facts import PlanReviewCalled, PlanRev
 from bot.features.agents.runs.push_facts import PushCalled
 from bot.features.agents.runs.reviews.facts import ReviewStartCalled, ReviewUseCalled
 from bot.record.text import Text
-from bot.state.feature_tables.attempts import PROFILES_PLACEHOLDER_ITEM
+from bot.state.feature_tables.accounts import PROFILES_PLACEHOLDER_ITEM
 
 RunnerCall = (
     StartCalled

@@ -61,11 +61,9 @@ from bot.record.clients import BASE_FAULTS
 from bot.record.kind import Fact
 from bot.record.text import Text
 from bot.runner_api import runs as types
-from bot.state.feature_tables.attempts import (
-    AttemptBooking,
-    get_profile_account,
-)
+from bot.state.feature_tables.accounts import get_profile_account
 from bot.state.feature_tables.batches import BATCH_ISSUES
+from bot.state.feature_tables.bookings import AttemptBooking
 from bot.state.feature_tables.claims import find_closing_pull
 from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE, is_standing_back

@@ -3,7 +3,7 @@
 from typing import Any
 
 from bot.runner_api.runs import ProfileLimits
-from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR, LimitSettings
+from bot.state.feature_tables.bookings import MICROS_PER_DOLLAR, LimitSettings
 
 _LOG_UNITS_PER_USER_UNIT = {"minutes": 60_000, "dollars": MICROS_PER_DOLLAR}
 

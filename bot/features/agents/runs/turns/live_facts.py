@@ -7,7 +7,7 @@ from bot.basics.frozen import dataclass, field, replace
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.orchestrator.decide.writer_rights import PermissionCache
 from bot.orchestrator.runtime.context import WorkerContext
-from bot.state.feature_tables.attempts import LimitSettings
+from bot.state.feature_tables.bookings import LimitSettings
 from bot.work.named_people import NamedPeople
 
 

@@ -6,7 +6,7 @@ from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.runs.turns.finder import TurnFinder
 from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.agents.runs.turns.pulls import find_pull_cause
-from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS
+from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS
 from bot.state.feature_tables.job_waits import list_pulls_without_runner
 from bot.state.feature_tables.joint_runs import list_needed_pulls
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest

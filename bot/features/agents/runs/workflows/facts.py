@@ -13,7 +13,8 @@ from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.attempts import AGENT_RUNS, AttemptBooking, find_attempt
+from bot.state.feature_tables.attempts import AGENT_RUNS, find_attempt
+from bot.state.feature_tables.bookings import AttemptBooking
 from bot.state.feature_tables.claims import Claim
 from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS, KeptWorkflows
 from bot.state.fold.facts import FactFold

@@ -14,7 +14,8 @@ from bot.features.oversight.awareness.open_work import OpenWork
 from bot.features.oversight.awareness.signal import AwarenessRuleId
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import PROFILE_FAULTS
-from bot.state.feature_tables.attempts import AGENT_RUNS, get_profile_account
+from bot.state.feature_tables.accounts import get_profile_account
+from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.deliveries import list_pull_deliveries
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS

@@ -2,7 +2,8 @@
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId
-from bot.state.feature_tables.attempts import AGENT_RUNS, MICROS_PER_DOLLAR, Usage
+from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.bookings import MICROS_PER_DOLLAR, Usage
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS
 from bot.state.feature_tables.planning_usage import PLANNING_USAGE, PlanningUsage
 from bot.work.plan import find_contained_work

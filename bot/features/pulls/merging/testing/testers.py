@@ -9,8 +9,8 @@ from bot.orchestrator.jobs.job import Job, Taker
 from bot.orchestrator.jobs.pull_jobs import describe_pull_job, find_code_origin
 from bot.orchestrator.jobs.rights import find_job_obstacle
 from bot.record.merge_tests import MergeTestRegistration
+from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
-from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS
 from bot.state.feature_tables.job_waits import JobObstacle
 from bot.state.feature_tables.merge_tests import (
     MERGE_TEST_REGISTRATIONS,

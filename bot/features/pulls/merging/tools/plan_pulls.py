@@ -5,7 +5,7 @@ from bot.basics.vocabulary import FOREVER, IssueId, ItemState
 from bot.features.pulls.merging.request.selection import find_open_pulls, find_parts, is_by_outsider, sort_for_merging
 from bot.orchestrator.say.audience import Audience
 from bot.runner_api.plan_pulls import ListPlanPulls, PlanPull, PlanPulls
-from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS
+from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS
 from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.repairs import get_repair_state
 from bot.state.model import State

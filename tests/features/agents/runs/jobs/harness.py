@@ -8,7 +8,7 @@ from bot.orchestrator.jobs.posted import PostedJob
 from bot.runner.jobs.offered_profiles import ALL_KINDS
 from bot.runner_api.jobs import OfferedProfile, OfferedReviewer, ReportJob, TakeJob
 from bot.runner_api.runs import ProfileLimits
-from bot.state.feature_tables.attempts import get_profile_account
+from bot.state.feature_tables.accounts import get_profile_account
 from tests.features.agents.claims.harness import build_grant
 from tests.features.agents.runs.plan_review_harness import PlanHarness
 from tests.features.agents.runs.run_harness import PROFILE

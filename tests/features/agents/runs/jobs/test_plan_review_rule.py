@@ -13,15 +13,8 @@ from bot.features.agents.runs.plan_review.rules import (
     may_review_follow,
 )
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
-from bot.state.feature_tables.attempts import (
-    JobBooking,
-    ProfilePause,
-    ReviewBooking,
-    ReviewCharge,
-    Usage,
-    find_job_booking,
-    get_profile_account,
-)
+from bot.state.feature_tables.accounts import ProfilePause, find_job_booking, get_profile_account
+from bot.state.feature_tables.bookings import Booking, Charge, JobBooking, Usage
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, PinnedPull
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview
 from bot.state.feature_tables.plan_reviews import PlanReviewStage as Stage
@@ -34,7 +27,7 @@ OLD_HEADS = ((PULL, "old"),)
 REVIEW = PlanReview("judge", Stage.RUNNING, HEADS, (API,), name="lease")
 EARLIER = PlanReview("judge", Stage.DONE, OLD_HEADS, (API,), number=1, total=Usage(cost=3))
 START = PlanReviewCalled(ISSUE, PROFILE, REVIEW, (("dollars", 50),))
-USE = ReviewBooking("other", "judge", NOW, most_time=100, most_cost=50)
+USE = Booking("other", "judge", NOW, most_time=100, most_cost=50)
 RESULT = PlanReviewReported("judge", "lease", Stage.DONE, time=10, cost=5, findings="findings")
 END = JobUseCalled("judge", "lease", 20, 7, has_ended=True)
 
@@ -144,6 +137,6 @@ def test_first_result_counts_and_the_end_is_charged_once(calls, outcome, is_char
     state = decide([(PLAN_REVIEWS, ISSUE, EARLIER)], START, *calls)
 
     review = PLAN_REVIEWS.of(state)[ISSUE]
-    charge = ReviewCharge("judge", 20, 7).usage if is_charged else Usage()
+    charge = Charge("judge", 20, 7).usage if is_charged else Usage()
     assert (review.stage, review.findings, review.ended) == outcome
     assert (review.total, get_profile_account("judge", state).today) == (EARLIER.total + charge, charge)

@@ -5,12 +5,12 @@ import pytest
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.jobs.watcher import restore_leases
 from bot.orchestrator.jobs.board import JobBoard, Lease
-from bot.state.feature_tables.attempts import JobBooking, ReviewBooking
+from bot.state.feature_tables.bookings import Booking, JobBooking
 from tests.features.agents.runs.booking_harness import build_account_row
 from tests.orchestrator.jobs.harness import build_job, build_taker
 from tests.state.harness import API, ISSUE, NOW, build_state
 
-USE = ReviewBooking("lease", "judge", NOW, most_time=100, most_cost=50)
+USE = Booking("lease", "judge", NOW, most_time=100, most_cost=50)
 
 
 @pytest.mark.parametrize(

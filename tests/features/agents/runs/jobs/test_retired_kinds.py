@@ -4,17 +4,12 @@ import pytest
 
 from bot.basics.frozen import replace
 from bot.features.agents.runs import retired_kinds
-from bot.state.feature_tables.attempts import (
-    JobBooking,
-    ReviewBooking,
-    ReviewCharge,
-    Usage,
-    get_profile_account,
-)
+from bot.state.feature_tables.accounts import get_profile_account
+from bot.state.feature_tables.bookings import Booking, Charge, JobBooking, Usage
 from tests.features.agents.runs.booking_harness import PROFILE, build_account_row
 from tests.state.harness import ISSUE, NOW, apply_facts, build_state
 
-USE = ReviewBooking("lease", PROFILE, NOW, most_time=100, most_cost=50, time=10, cost=5)
+USE = Booking("lease", PROFILE, NOW, most_time=100, most_cost=50, time=10, cost=5)
 OTHER_JOB = JobBooking(replace(USE, name="other"))
 OTHER_REVIEW = JobBooking(replace(USE, name="review"), ISSUE, "author")
 
@@ -40,9 +35,9 @@ OTHER_REVIEW = JobBooking(replace(USE, name="review"), ISSUE, "author")
             Usage(),
         ),
         (
-            retired_kinds.PlanReviewCharged(ISSUE, ReviewCharge(PROFILE, 20, 7)),
+            retired_kinds.PlanReviewCharged(ISSUE, Charge(PROFILE, 20, 7)),
             {OTHER_JOB},
-            ReviewCharge(PROFILE, 20, 7).usage,
+            Charge(PROFILE, 20, 7).usage,
         ),
     ],
 )

@@ -31,7 +31,8 @@ from bot.orchestrator.jobs.rights import find_job_obstacle, find_missing_right, 
 from bot.record.draft import CrewFault
 from bot.record.plain import from_plain, to_plain
 from bot.runner_api import jobs as types
-from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR, ProfilePause, find_job_booking
+from bot.state.feature_tables.accounts import ProfilePause, find_job_booking
+from bot.state.feature_tables.bookings import MICROS_PER_DOLLAR
 from bot.state.feature_tables.job_waits import JobObstacle
 
 

@@ -23,7 +23,8 @@ from bot.record.plain import to_plain
 from bot.record.proof import ModelReview, ReviewFailure, clean_record
 from bot.record.snapshots import Actor
 from bot.runner_api.plan_reviews import PlanReviewJob
-from bot.state.feature_tables.attempts import AGENT_RUNS, ProfilePause, find_job_booking, get_profile_account
+from bot.state.feature_tables.accounts import ProfilePause, find_job_booking, get_profile_account
+from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branch_inspections import is_head_unread
 from bot.state.feature_tables.consent import Consent
 from bot.state.feature_tables.joint_runs import JOINT_RUNS, has_state, list_pull_members

@@ -11,7 +11,7 @@ from bot.features.agents.runs.turn import TurnCause
 from bot.orchestrator.jobs.board import Lease
 from bot.record.draft import CrewFault
 from bot.record.readings import PLANNING_KIND
-from bot.state.feature_tables.attempts import find_job_booking
+from bot.state.feature_tables.accounts import find_job_booking
 from bot.state.feature_tables.consent import RequestKind
 
 
