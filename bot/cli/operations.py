@@ -18,7 +18,7 @@ from bot.basics.errors import Outage, UserMistake
 from bot.cli.client.remote import call_as_operator
 from bot.cli.output.formatting import show_json, wants_json
 from bot.cli.terminal import json_option, pass_settings
-from bot.config.plain_text import decode_leniently
+from bot.config.lenient_text import decode_leniently
 from bot.record.plain import from_plain, to_plain
 
 MAX_INPUT_CHARS = 30_000

@@ -15,7 +15,7 @@ import yaml
 
 from bot.basics.nested import get_nested_value
 from bot.basics.toml import load_toml
-from bot.system.small_files import read_small_file
+from bot.config.plain_text import read_text
 from bot.text.file_secrets import read_variables
 from bot.text.jsonc import parse_jsonc_object
 
@@ -73,7 +73,7 @@ class AgentSettings:
         """Return the content of a file of settings, or ``None``. The agent itself complains of a broken one."""
         with suppress(OSError, ValueError, RuntimeError, yaml.YAMLError):
             if self.may_read(path) and path.is_file():
-                return parse(read_small_file(path).decode("utf-8-sig"))
+                return parse(read_text(path))
         return None
 
 

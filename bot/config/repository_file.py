@@ -8,7 +8,8 @@ from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import RepoName
 from bot.config.document import ConfigMistake, Entry, parse_document
 from bot.config.file_keys import NO_REPOSITORY, ConfigFileReader
-from bot.config.plain_text import NotTextError, decode_text
+from bot.config.lenient_text import decode_repository_file
+from bot.config.plain_text import NotTextError
 from bot.record import codec
 from bot.record.policy import CONFIG_FILE_PATHS, Alias, ConfigFile, ConfigFileSettings, FileKind
 
@@ -81,7 +82,7 @@ def _parse_untrusted_document(data: bytes, source: str) -> Entry:
     if len(data) > MAX_CONFIG_FILE_BYTES:
         raise _build_size_mistake(source, f"it is longer than {MAX_CONFIG_FILE_BYTES:,} bytes: shorten it")
     try:
-        return parse_document(decode_text(data), source, forbid_aliases=True)
+        return parse_document(decode_repository_file(data), source, forbid_aliases=True)
     except NotTextError as error:
         raise ConfigMistake(f"{source}: {error}", error.line, str(error)) from None
 

@@ -8,9 +8,11 @@ import yaml
 
 from bot.basics.errors import Misconfigured
 from bot.config.document import parse_document, read_document
-from bot.config.plain_text import NotTextError, decode_leniently, decode_text
+from bot.config.lenient_text import decode_leniently, decode_repository_file
+from bot.config.plain_text import NotTextError, decode_text
 from bot.config.settings_file import read_settings_file
 from bot.config.values import read_key_file
+from bot.features.pulls.merging.policy_key import turn_on_merging
 from bot.runner.agents.profiles import load_profiles
 from bot.system.private_files import write_private_file
 from bot.system.small_files import MAX_SMALL_FILE_BYTES
@@ -106,15 +108,23 @@ def test_prose_yaml_allows_newline_escapes_but_rejects_double_quoted_windows_pat
 
 @pytest.mark.parametrize("first", ["utf-8", "utf-8-sig", "utf-16"])
 @pytest.mark.parametrize("mark", ["", "\ufeff"])
-def test_utf16_lines_appended_by_powershell_are_decoded(first, mark):
+def test_utf16_lines_appended_by_powershell_are_decoded_in_a_repositorys_file(first, mark):
     appended = f"{mark}B=Zoë\r\n{mark}C=3\r\n" if first != "utf-16" else "B=Zoë\r\nC=3\r\n"
     data = "A=é\n".encode(first) + appended.encode("utf-16-le")
-    assert decode_text(data) == decode_leniently(data) == "A=é\nB=Zoë\nC=3\n"
+    assert decode_repository_file(data) == decode_leniently(data) == "A=é\nB=Zoë\nC=3\n"
 
 
 @pytest.mark.parametrize(
     ("data", "line"),
     [
+        (b"A=1\n" + "B=2\r\n".encode("utf-16-le"), 2),
+        (b"A=1\n" + "B=Zoë\r\n".encode("utf-16"), 2),
+        ("A=1\r\n".encode("utf-16") + "B=Zoë!é\n".encode(), 2),
+        ("A=1\r\n".encode("utf-16") + b"PORT=1", 2),
+        ("A=1\r\nB=2".encode("utf-16") + b"PORT=300", 2),
+        ("\ufeffA=1\nB=“x”".encode("utf-16-be") + b"C=3\n", 2),
+        ("\ufeffA=1\n".encode("utf-16-be") + b"PORT=300", 2),
+        ("A=上\r\n".encode("utf-16") + b"PORT=3000\n" + "C=3\r\n".encode("utf-16-le"), 2),
         (b"A=1\nB=2" + "C=3\r\n".encode("utf-16-le"), 2),
         (b"A=1\n" + "B=2\r\n".encode("utf-16-le") + b"C=34\r\n", 2),
         ("A=1\r\n".encode("utf-16") + b"B=23\r\n", 2),
@@ -122,15 +132,28 @@ def test_utf16_lines_appended_by_powershell_are_decoded(first, mark):
         ("A=1\r\nB=2\r\n".encode("utf-16") + b"C=3\r\n", 3),
     ],
 )
-def test_undecodable_mix_of_utf8_and_utf16_is_rejected_with_the_line_number(data, line):
+def test_mix_of_utf8_and_utf16_is_rejected_with_the_line_number(data, line):
     with pytest.raises(NotTextError, match=f"from line {line} on, UTF-8 and UTF-16 .* PowerShell"):
         decode_text(data)
 
 
-@pytest.mark.parametrize("encoding", ["utf-16", "utf-16-be", "utf-32"])
-def test_chinese_text_in_utf16_or_utf32_is_not_mistaken_for_mixed_encodings(encoding):
-    text = "A=在上面\n在上面\n"
-    assert decode_text(text.encode(encoding)) == text
+@pytest.mark.parametrize("encoding", ["utf-16-le", "utf-16-be"])
+@pytest.mark.parametrize(
+    "text", ["A=在上面\n在上面\n", "A=1\n你好", "A=ਭਾਰਤ", "A=नमस्ते", "A=ください", "A=ഒരു ഊണ്\n", "A=1\nПривет"]
+)
+def test_other_script_in_utf16_is_not_mistaken_for_mixed_encodings(encoding, text):
+    assert decode_text(f"\ufeff{text}".encode(encoding)) == text
+
+
+def test_policy_with_mixed_encodings_is_not_edited(tmp_path):
+    file = tmp_path / "ecosystem.yml"
+    content = "language: fr\r\n".encode("utf-16") + b"# my note\n"
+    file.write_bytes(content)
+
+    with pytest.raises(Misconfigured, match=r"ecosystem\.yml cannot be read: from line 2 on, UTF-8 and UTF-16"):
+        turn_on_merging(file)
+
+    assert file.read_bytes() == content
 
 
 def test_non_utf8_line_is_reported_even_after_a_utf8_byte_order_mark():

@@ -85,7 +85,7 @@ def receive_command(environment: Environment, /, **given: Any) -> int:
 def _read_payload(path: str) -> bytes:
     """Read the payload from a file, or from standard input for ``-``.
 
-    The result is in UTF-8, as GitHub sends it, whatever encoding the file was saved in.
+    The result is in UTF-8, as GitHub sends it, also if the file is in UTF-16.
     """
     try:
         if path == "-":

@@ -27,6 +27,7 @@ from bot.config.folder import find_ledger_to_read, get_bus_path, get_local_group
 from bot.config.group import AUTHORITY_NAME, GroupFile, parse_host_and_port
 from bot.config.messaging import LOOPBACK_HOSTS, parse_local_queues, read_remote_settings
 from bot.config.pbft import EXECUTOR_NAME, PBFT_GROUP_PREFIX, PbftFile, read_member_file
+from bot.config.plain_text import NotTextError, read_text
 from bot.config.policy import read_policy
 from bot.config.settings import find_misspelt_variables
 from bot.config.variables import get_data_dir, read_variables_with_defaults
@@ -42,7 +43,7 @@ from bot.record.clients import ApiTokenGrant
 from bot.record.plain import from_plain
 from bot.record.session import NoteKind, SessionId
 from bot.system.clock import wall_clock
-from bot.system.small_files import MAX_SMALL_FILE_BYTES, read_small_file
+from bot.system.small_files import MAX_SMALL_FILE_BYTES
 
 _MemberFiles = Mapping[Path, GroupFile | PbftFile]
 _CLEARED_VARIABLES = dict.fromkeys(
@@ -164,8 +165,10 @@ def _read_member_files(folder: Path) -> _MemberFiles:
 def _is_member_file(path: Path) -> bool:
     if path.stat().st_size > MAX_SMALL_FILE_BYTES:
         return False
-    without_utf16 = read_small_file(path).replace(b"\0", b"").lstrip(b"\xff\xfe\xef\xbb\xbf")
-    return bool(re.search(rb"(?m)^(founder|listen|certificate):", without_utf16))
+    try:
+        return bool(re.search(r"(?m)^(founder|listen|certificate):", read_text(path)))
+    except NotTextError as error:
+        raise Misconfigured(f"{path}: {error}") from None
 
 
 def _read_group_folder(folder: Path, roster: MemberRoster | None) -> _MemberFiles:

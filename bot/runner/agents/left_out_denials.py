@@ -10,7 +10,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from bot.basics.errors import Misconfigured
-from bot.config.plain_text import NotTextError, read_text
+from bot.config.lenient_text import read_for_search
 from bot.runner.agents.profiles import AgentLaunchProfile
 
 _PROGRAMS = ("kilo", "opencode")
@@ -48,5 +48,5 @@ def _read_settings(prefix: str, environment: Mapping[str, str]) -> Iterator[tupl
             with suppress(OSError):
                 path = Path(location)
                 for file in path.glob("*.json*") if path.is_dir() else [path]:
-                    with suppress(OSError, NotTextError):
-                        yield variable, read_text(file)
+                    with suppress(OSError):
+                        yield variable, read_for_search(file)

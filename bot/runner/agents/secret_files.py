@@ -5,8 +5,10 @@ import hashlib
 import logging
 import re
 from collections.abc import Iterable
+from contextlib import suppress
 from pathlib import Path
 
+from bot.config.lenient_text import decode_repository_file
 from bot.config.plain_text import NotTextError, decode_text
 from bot.system.small_files import read_small_file
 from bot.text.file_secrets import extract_secrets_from_file
@@ -53,7 +55,10 @@ def _decode_unless_binary(path: Path, data: bytes) -> str:
     except NotTextError:
         if _is_meant_as_text(path, data):
             raise
-        return ""  # A database or a key store has no values that a text would quote.
+    # Cyrillic in UTF-16 has the control bytes of a binary file, so a text can get here.
+    with suppress(NotTextError):
+        return decode_repository_file(data)
+    return ""  # A database or a key store has no values that a text would quote.
 
 
 def _is_meant_as_text(path: Path, data: bytes) -> bool:

@@ -7,7 +7,8 @@ from dataclasses import replace
 from pathlib import Path
 
 from bot.basics.errors import Misconfigured
-from bot.config.plain_text import NotTextError, decode_leniently
+from bot.config.lenient_text import decode_leniently
+from bot.config.plain_text import NotTextError
 from bot.runner.agents.local_sources import locate_file
 from bot.runner.agents.profile_keys import SharedPaths
 from bot.runner.agents.profiles import AgentLaunchProfile

@@ -4,7 +4,7 @@ import codecs
 from contextlib import suppress
 from pathlib import Path
 
-from bot.config.plain_text import decode_leniently
+from bot.config.lenient_text import decode_leniently
 from bot.system.files import is_link, remove_file
 from bot.system.private_files import make_private_folder
 from bot.text.agent_reports import (

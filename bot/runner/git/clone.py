@@ -13,7 +13,7 @@ from pathlib import Path, PurePosixPath
 
 from bot.basics.branch_names import BRANCH_PREFIX
 from bot.basics.errors import Outage
-from bot.config.plain_text import decode_leniently
+from bot.config.lenient_text import decode_leniently
 from bot.runner.git.diff import read_diff
 from bot.runner.git.program import Git, GitFailed, sanitize_message, split_nul_separated
 from bot.runner.git.record import WorkspaceRecord

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import RepoName
-from bot.config.plain_text import decode_leniently
+from bot.config.lenient_text import decode_leniently
 from bot.record.readings import INPUT_FOLDER, FoundQuotes, InputFile, ReadingCheckout, ReadingJob
 from bot.runner.git.program import NULL_DEVICE
 from bot.runner.git.work_folder import Copy, is_valid_copy_name

@@ -54,11 +54,16 @@ def _load_named_store(variable: str, path: str) -> ssl.SSLContext:
             raise Misconfigured(f"{CERT_FOLDER_VARIABLE}: {path} is no folder: correct it, {unset_advice}")
         return _create_context(folder=path)
     try:
+        if b"\0" in Path(path).read_bytes():  # OpenSSL would skip a certificate that PowerShell 5 has appended.
+            raise Misconfigured(
+                f"{CERT_FILE_VARIABLE}: {path} is binary or has lines in UTF-16, as after > or >> in PowerShell 5: "
+                f"save its certificates as PEM (Base-64) in UTF-8, not UTF-16, {unset_advice}"
+            )
         return _create_context(file=path)
     except ssl.SSLError:
         raise Misconfigured(
-            f"{CERT_FILE_VARIABLE}: {path} has no certificate that can be read: export it as PEM (Base-64) "
-            f"and save it as UTF-8, not UTF-16, {unset_advice}"
+            f"{CERT_FILE_VARIABLE}: {path} has no certificate that can be read: export it as PEM (Base-64), "
+            f"{unset_advice}"
         ) from None
     except OSError as error:
         raise Misconfigured(

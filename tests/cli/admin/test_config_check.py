@@ -8,7 +8,7 @@ import pytest
 from bot.cli.main import main
 from bot.config.repository_file import parse_config_file
 from bot.record.policy import FileKind
-from tests.config.variants import EQUIVALENT_ENCODINGS, REJECTED_ENCODINGS, TextEncoder
+from tests.config.variants import EQUIVALENT_ENCODINGS, REJECTED_ENCODINGS, REPOSITORY_ENCODINGS, TextEncoder
 
 OWN = """\
 # Réglages
@@ -65,6 +65,17 @@ def test_config_check_accepts_common_encodings_and_line_endings(file: Path, save
     file.write_bytes(save(OWN))
 
     assert main(["config", "check", str(file), "--repository", "gerivdb/WAZAA"], {}) == 0
+
+
+@pytest.mark.parametrize("save", REPOSITORY_ENCODINGS.values(), ids=REPOSITORY_ENCODINGS)
+def test_file_of_a_repository_is_accepted_in_an_encoding_that_a_policy_may_not_have(
+    file: Path, save: TextEncoder, capsys: pytest.CaptureFixture[str]
+) -> None:
+    file.write_bytes(save(OWN))
+
+    assert main(["config", "check", str(file), "--repository", "gerivdb/WAZAA"], {}) == 0
+    assert main(["config", "check", str(file), "--kind", "server"], {}) == 1
+    assert "save the file as UTF-8" in capsys.readouterr().out
 
 
 @pytest.mark.parametrize(("save", "cause"), REJECTED_ENCODINGS.values(), ids=REJECTED_ENCODINGS)

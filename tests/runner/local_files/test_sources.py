@@ -103,11 +103,23 @@ def test_source_that_cannot_be_used_has_a_problem_and_no_content(tmp_path, make,
         ENV.encode("utf-16-be"),
     ],
 )
-def test_key_is_known_in_utf16_without_a_byte_order_mark_and_beside_an_appended_line(tmp_path, content):
+@pytest.mark.guard
+def test_source_in_utf16_without_a_byte_order_mark_or_with_an_appended_line_is_refused(tmp_path, content):
     (tmp_path / "shop.env").write_bytes(content)
-    profile = load(tmp_path)["claude"]
 
-    assert read(profile, tmp_path).given[0].content.data == content
+    (file,) = read(load(tmp_path)["claude"], tmp_path).given
+
+    assert "save the file as UTF-8" in file.content.problem
+    assert not file.content.data
+
+
+@pytest.mark.guard
+def test_key_is_known_in_a_mixed_source_that_has_the_bytes_of_a_binary_file(tmp_path):
+    (tmp_path / "shop").write_bytes(ENV.encode() + "NAME=Привет\r\n".encode("utf-16-le"))
+    profile = load(tmp_path, "{data: ~/shop}")["claude"]
+
+    read(profile, tmp_path)
+
     assert gather_secrets(profile, {"HOME": str(tmp_path)}, ()).mask(OLD) == "***"
 
 

@@ -375,9 +375,10 @@ def test_link_adds_its_private_modules_to_the_shells(tmp_path):
     assert job.build_environment(agent=False)["GOPRIVATE"] == "github.test/acme,acme.test"
 
 
-def test_installers_settings_that_powershell_has_saved_are_read_for_their_password(tmp_path):
+@pytest.mark.parametrize("appended", [b"", b"fund=false\r\n"])
+def test_installers_settings_that_powershell_has_saved_are_read_for_their_password(tmp_path, appended):
     settings = tmp_path / "npmrc"
-    settings.write_text(f"//registry.acme.test/:_authToken={KEY}\n", "utf-16")
+    settings.write_bytes(f"//registry.acme.test/:_authToken={KEY}\n".encode("utf-16") + appended)
 
     shell = {"HOME": str(tmp_path / "home"), "NPM_CONFIG_USERCONFIG": str(settings)}
 

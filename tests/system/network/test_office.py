@@ -223,6 +223,14 @@ def test_missing_or_utf16_ssl_cert_file_is_rejected(environment, certificate, tm
         create_client(API)
 
 
+def test_ssl_cert_file_with_a_certificate_appended_in_utf16_is_rejected(environment, certificate):
+    text = Path(certificate).read_text()
+    Path(certificate).write_bytes(text.encode() + text.encode("utf-16-le"))
+    environment["SSL_CERT_FILE"] = certificate
+    with pytest.raises(Misconfigured, match=">> in PowerShell 5"):
+        create_client(API)
+
+
 @pytest.mark.usefixtures("locked_proxy")
 async def test_log_download_model_check_and_event_client_report_proxy_407():
     assert "(407)" in (await download_log("/log", httpx2.URL(API))).reason

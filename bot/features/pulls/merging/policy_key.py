@@ -73,8 +73,8 @@ def _edit_policy(file: Path, edit: Callable[[str], str], addition: str) -> None:
         except Misconfigured:
             file.write_bytes(original_bytes)
             raise Misconfigured(f"the policy cannot take another line: {manual_hint}") from None
-    except NotTextError:
-        raise Misconfigured(f"the policy is no plain text: {manual_hint}") from None
+    except NotTextError as error:
+        raise Misconfigured(f"{file} cannot be read: {error}") from None
     except yaml.YAMLError:
         raise Misconfigured(f"the policy cannot take another line: {manual_hint}") from None
     except OSError as error:

@@ -4,7 +4,8 @@ import asyncio
 from collections.abc import Iterator
 
 from bot.basics.vocabulary import RepoId
-from bot.config.plain_text import NotTextError, decode_text
+from bot.config.lenient_text import decode_repository_file
+from bot.config.plain_text import NotTextError
 from bot.features.agents.plan_files.master_issue import PlanFile
 from bot.features.agents.plan_files.plan_text import build_plan_text
 from bot.features.agents.plan_files.refusal import FileRefusalReason, FileRefused
@@ -63,6 +64,6 @@ def _decode_file(path: str, data: bytes) -> str:
     if len(data) > MAX_CONTENT_BYTES or data == bytes(MAX_CONTENT_BYTES):
         raise FileRefused(path, FileRefusalReason.TOO_LARGE, f"it is larger than {MAX_CONTENT_BYTES:,} bytes")
     try:
-        return decode_text(data)
+        return decode_repository_file(data)
     except NotTextError as error:
         raise FileRefused(path, FileRefusalReason.NO_TEXT, str(error)) from None
