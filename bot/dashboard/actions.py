@@ -41,9 +41,9 @@ from bot.features.agents.claims.hold_facts import AnswerSubmitted, NoChangeConfi
 from bot.features.agents.claims.rules import identify_wait_for_person
 from bot.features.agents.plan_files.refusal import FileRefusalReason, FileRefused
 from bot.features.agents.plan_files.service.writing import REQUIRED_PERMISSION, split_file
+from bot.features.agents.runs.bookings.limits import is_base_failing
 from bot.features.agents.runs.consent.facts import build_consent_call
 from bot.features.agents.runs.facts import LimitsCalled
-from bot.features.agents.runs.limits import is_base_failing
 from bot.features.agents.runs.service.requesting import TextNotApproved, request_run
 from bot.features.agents.split.open_lines import list_lines_without_work
 from bot.features.agents.tools.answering import MAX_ANSWER_LENGTH

@@ -12,7 +12,7 @@ from unittest.mock import patch
 import pytest
 
 from bot.basics.vocabulary import RepoName
-from bot.features.agents.runs.limits import list_running_bookings
+from bot.features.agents.runs.bookings.limits import list_running_bookings
 from bot.lab.demo.polling import PollAs
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import PROFILE, USER, Lab, Runner, run_lab, shop

@@ -8,7 +8,7 @@ import pytest
 from msgspec import structs
 
 from bot.basics.vocabulary import RepoName
-from bot.features.agents.runs.limits import list_running_bookings
+from bot.features.agents.runs.bookings.limits import list_running_bookings
 from bot.lab.runs.lab import PROFILE, TOKEN, USER
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from msgspec.structs import replace
 
-from bot.features.agents.runs.limits import build_budget
+from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.tools.operations import ADD_AGENT
 from bot.features.oversight.awareness.stage.usage import sum_plan_usage
 from bot.lab.runs.lab import PROFILE, TOKEN

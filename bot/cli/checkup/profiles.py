@@ -10,7 +10,7 @@ from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import Instant
 from bot.cli.checkup.diagnosis import Diagnosis, report_ok, report_warning, report_wrong
 from bot.config.variables import AGENT_VARIABLE
-from bot.features.agents.runs.limits import build_budget
+from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.runs.service.obstacle_texts import explain_pause
 from bot.preflight.texts import describe_obstacle
 from bot.preflight.told_causes import ToldCauses

@@ -14,8 +14,9 @@ from bot.cli.agents.runner_parts import open_runner_parts
 from bot.cli.client.ledger import open_ledger_view_or_empty
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.standalone.usage import build_budget_without_bot, read_usage_today, save_usage_today
-from bot.features.agents.runs.jobs.booking import JobCharged, allot_use
-from bot.features.agents.runs.reviews.rules import build_review_charge
+from bot.features.agents.runs.bookings.decisions import book_job
+from bot.features.agents.runs.bookings.facts import JobCharged
+from bot.features.agents.runs.bookings.metering import compute_charge
 from bot.features.agents.runs.service.units import compute_remaining, convert_dollars_to_cost
 from bot.features.agents.runs.turn import TurnCause
 from bot.orchestrator.jobs.board import JobBoard
@@ -96,7 +97,7 @@ class StandaloneRunner:
                 else:
                     posted.end(CrewFault.AGENT_LIMIT, f"{self.name} has reached its limit {obstacle} for today")
                 return
-            use = allot_use(secrets.token_hex(8), budget)
+            use = book_job(secrets.token_hex(8), budget)
             # If this process is killed, the whole allowance stays spent.
             save_usage_today(usage_file, used_before + _compute_usage(replace(use, time=use.most_time)), now)
             dollars = compute_remaining(use.most_cost, 0, MICROS_PER_DOLLAR)
@@ -124,4 +125,4 @@ def _read_input(posted: PostedJob[Any]) -> PlanningInput:
 
 def _compute_usage(use: Booking) -> Usage:
     """Return what a bot would charge for a job."""
-    return JobCharged(JobBooking(use), build_review_charge(use)).usage
+    return JobCharged(JobBooking(use), compute_charge(use.profile, use)).usage

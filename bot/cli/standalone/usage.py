@@ -11,7 +11,7 @@ from typing import Any
 from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import DAY, Instant
 from bot.cli.output.formatting import print_safe_text
-from bot.features.agents.runs.limits import ProfileBudget, build_budget
+from bot.features.agents.runs.bookings.limits import ProfileBudget, build_budget
 from bot.features.agents.runs.service.units import convert_limits_to_settings
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.record.draft import ModelUsage

@@ -17,7 +17,7 @@ from bot.dashboard.starting.buttons import (
 )
 from bot.dashboard.threads import run_in_thread
 from bot.dashboard.translation import message
-from bot.features.agents.runs.limits import is_base_failing
+from bot.features.agents.runs.bookings.limits import is_base_failing
 from bot.features.agents.runs.service.issue_text import hash_issue_text, is_text_trusted
 from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.runs.turns.finder import TurnFinder

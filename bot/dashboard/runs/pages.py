@@ -19,8 +19,8 @@ from bot.dashboard.runs.usage import add_live_usage, apply_latest_report, descri
 from bot.dashboard.submitting import format_item_path
 from bot.dashboard.translation import message
 from bot.features.agents.claims.rules import identify_wait_for_person
+from bot.features.agents.runs.bookings.limits import build_budget, list_running_bookings
 from bot.features.agents.runs.comment.feature import TEXTS, name_attempt_ending
-from bot.features.agents.runs.limits import build_budget, list_running_bookings
 from bot.features.oversight.review.data import NamedItem
 from bot.features.oversight.review.issue_review import name_item
 from bot.record.policy import Agent
@@ -253,7 +253,9 @@ def _build_attempt_row(viewer: Viewer, item: IssueId, attempt: AgentAttempt, *, 
         seconds=attempt.time // 1000,
         dollars=attempt.cost / MICROS_PER_DOLLAR if with_cost and attempt.cost is not None else None,
         estimated=with_cost and attempt.estimated,
-        reviews=describe_reviews(sum((review.usage for review in attempt.reviews), Usage()), with_cost=with_cost),
+        reviews=describe_reviews(
+            sum((charge.review_usage for charge in attempt.reviews), Usage()), with_cost=with_cost
+        ),
         ending=attempt.ending.value if attempt.ending else None,
         result=_describe_attempt_result(viewer, item, attempt),
     )

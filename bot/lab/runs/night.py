@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 
 from bot.basics.vocabulary import HOUR, Instant
-from bot.features.agents.runs.limits import DEFAULT_LIMITS, list_running_bookings
+from bot.features.agents.runs.bookings.limits import DEFAULT_LIMITS, list_running_bookings
 from bot.lab.audit.teamwork import ref_named
 from bot.lab.runs.check import BROKEN
 from bot.lab.runs.ci import UNTIDY, ScriptedCi

@@ -128,3 +128,27 @@ def get_usage_today(account: ProfileAccount, now: Instant) -> Usage:
 
 def add_usage_today(account: ProfileAccount, use: Usage, now: Instant) -> ProfileAccount:
     return replace(account, day=max(account.day, now // DAY), today=get_usage_today(account, now) + use)
+
+
+def charge_profile(branch: State, profile: str, use: Usage, index: Index, now: Instant) -> None:
+    """Add ``use`` to what ``profile`` has used today. Every charge of an agent goes through here."""
+    PROFILE_ACCOUNTS.put(branch, profile, add_usage_today(get_profile_account(profile, branch), use, now), index)
+
+
+def store_attempt_booking(branch: State, profile: str, booking: AttemptBooking, index: Index) -> None:
+    """Replace the booking of an attempt of ``profile``, if that attempt still runs."""
+    account = get_profile_account(profile, branch)
+    running = tuple(booking if other.token == booking.token else other for other in account.running)
+    PROFILE_ACCOUNTS.put(branch, profile, replace(account, running=running), index)
+
+
+def store_job_booking(branch: State, job: JobBooking, index: Index) -> None:
+    remove_job_booking(branch, job, index)
+    account = get_profile_account(job.use.profile, branch)
+    PROFILE_ACCOUNTS.put(branch, job.use.profile, replace(account, jobs=(*account.jobs, job)), index)
+
+
+def remove_job_booking(branch: State, job: JobBooking, index: Index) -> None:
+    account = get_profile_account(job.use.profile, branch)
+    others = tuple(other for other in account.jobs if other.use.name != job.use.name)
+    PROFILE_ACCOUNTS.put(branch, job.use.profile, replace(account, jobs=others), index)

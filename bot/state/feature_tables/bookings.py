@@ -47,7 +47,7 @@ class Usage:
 
 @dataclass(frozen=True, slots=True)
 class Charge:
-    """What one review by the agent of ``profile`` has used. Time and cost are as in ``AgentAttempt``."""
+    """What the agent of ``profile`` is charged for one booking. The fields are as in ``AgentAttempt``."""
 
     profile: str
     time: int
@@ -55,7 +55,8 @@ class Charge:
     estimated: bool = False
 
     @property
-    def usage(self) -> Usage:
+    def review_usage(self) -> Usage:
+        """The charge as it counts if the agent has reviewed an attempt or a plan."""
         cost = self.cost or 0
         return Usage(
             time=self.time,
@@ -68,25 +69,31 @@ class Charge:
 
 @dataclass(frozen=True, slots=True)
 class Booking:
-    """A running review or job by the agent of ``profile``. The rest is as in ``AttemptBooking``."""
+    """The time and money of a running review or job, by the agent of ``profile``."""
 
     name: str
+    """The lease of the job, or the name that the runner has given the review."""
     profile: str
     seen: Instant
+    """When the last report was written to the log."""
     most_time: int
+    """The time that the agent is allowed to use."""
     most_cost: int | None
+    """The cost that the agent is allowed to reach, or None without a limit."""
     time: int = 0
+    """The time that the agent has used, as last reported."""
     cost: int | None = None
+    """The cost as last reported, or None while it is unknown."""
+
+    @property
+    def largest_allowance(self) -> int | None:
+        """The most that an agent which reports no cost may have spent."""
+        return self.most_cost
 
     @property
     def usage(self) -> Usage:
-        """What the review has used so far."""
-        return Charge(self.profile, self.time, self.cost).usage
-
-    @property
-    def reservation(self) -> Usage:
-        """What the review takes of the daily limits until it is charged."""
-        return Usage(time=max(self.most_time, self.time), cost=max(self.most_cost or 0, self.cost or 0))
+        """What the agent has used so far."""
+        return Charge(self.profile, self.time, self.cost).review_usage
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,7 +111,11 @@ class JobBooking:
 
 @dataclass(frozen=True, slots=True)
 class AttemptBooking:
-    """A running attempt as it is booked on its profile's account, with its usage so far and its allowance."""
+    """A running attempt as it is booked on its profile's account.
+
+    ``seen``, ``time``, ``cost``, ``most_time`` and ``most_cost`` are as in ``Booking``, but each heartbeat computes
+    the allowance anew.
+    """
 
     STORED_NAMES = MappingProxyType({"is_repair": "turn"})
 
@@ -116,15 +127,10 @@ class AttemptBooking:
     """The SHA-256 digest of the token of the attempt's agent."""
     lasting: Duration
     seen: Instant
-    """The time of the attempt's last heartbeat in the log."""
     time: int = 0
-    """The time that the attempt has used, as last reported."""
     cost: int | None = None
-    """The cost of the attempt, as last reported."""
     most_time: int | None = None
-    """The time that the attempt is allowed to use."""
     most_cost: int | None = None
-    """The cost that the attempt is allowed to reach."""
     is_repair: bool = False
     """Whether the attempt is a repair."""
     declared: LimitSettings = ()
@@ -147,6 +153,10 @@ class AttemptBooking:
     def usage(self) -> Usage:
         """What the attempt has used so far, counting itself as one attempt or one repair."""
         return Usage(int(not self.is_repair), int(self.is_repair), self.time, self.cost or 0)
+
+
+type AnyBooking = Booking | AttemptBooking
+"""The time and money of any running agent. The log stores those of an attempt among its other fields."""
 
 
 def pick_larger_cost(cost: int | None, other: int | None) -> int | None:

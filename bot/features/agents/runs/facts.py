@@ -11,9 +11,10 @@ from bot.state.feature_tables.accounts import (
     PROFILE_ACCOUNTS,
     PROFILES_PLACEHOLDER_ITEM,
     ProfilePause,
+    charge_profile,
     find_booking,
     get_profile_account,
-    get_usage_today,
+    store_attempt_booking,
 )
 from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
@@ -282,10 +283,7 @@ def _fold_attempt_begun(branch: State, fact: AttemptBegun, index: Index, now: In
 
 
 def _fold_attempt_reported(branch: State, fact: AttemptReported, index: Index, now: Instant) -> None:
-    account = get_profile_account(fact.profile, branch)
-    new_booking = fact.booking
-    running = tuple(new_booking if booking.token == new_booking.token else booking for booking in account.running)
-    PROFILE_ACCOUNTS.put(branch, fact.profile, replace(account, running=running), index)
+    store_attempt_booking(branch, fact.profile, fact.booking, index)
 
 
 def _fold_attempt_ended(branch: State, fact: AttemptEnded, index: Index, now: Instant) -> None:
@@ -303,13 +301,12 @@ def _fold_attempt_ended(branch: State, fact: AttemptEnded, index: Index, now: In
     account = replace(
         account,
         pause=update_pause(account.pause, fact.item, fact.ending, now),
-        day=max(account.day, now // DAY),
-        today=get_usage_today(account, now) + use,
         running=tuple(other for other in account.running if other != booking),
         backoffs=update_backoffs(account, booking, fact.ending, now, fact.set_up_fault),
         opened=account.opened + bool(is_opened),
     )
     PROFILE_ACCOUNTS.put(branch, fact.profile, account, index)
+    charge_profile(branch, fact.profile, use, index, now)
     if run is not None:
         AGENT_RUNS.put(branch, fact.item, apply_attempt_end(run, fact, booking.is_repair, now), index)
 
@@ -365,11 +362,9 @@ def _fold_attempt_charged(branch: State, fact: AttemptCharged, index: Index, now
     if counts_against_limit:
         run = run.change_used(fact.profile, lambda used: used + cost_change)
     AGENT_RUNS.put(branch, fact.item, run, index)
-    account = get_profile_account(fact.profile, branch)
-    day = max(account.day, now // DAY)
+    day = max(get_profile_account(fact.profile, branch).day, now // DAY)
     if cost_change.cost > 0 or (old_attempt.ended or 0) // DAY == day:
-        account = replace(account, day=day, today=get_usage_today(account, now) + cost_change)
-        PROFILE_ACCOUNTS.put(branch, fact.profile, account, index)
+        charge_profile(branch, fact.profile, cost_change, index, now)
 
 
 def _fold_attempt_given_back(branch: State, fact: AttemptGivenBack, index: Index, now: Instant) -> None:

@@ -7,7 +7,7 @@ each start finds the profile anew, so an issue never waits for a fallback that w
 from collections.abc import Callable, Sequence
 
 from bot.basics.vocabulary import Instant
-from bot.features.agents.runs.limits import ProfileBudget, build_budget
+from bot.features.agents.runs.bookings.limits import ProfileBudget, build_budget
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason, Run
 from bot.state.feature_tables.bookings import AttemptBooking

@@ -14,13 +14,13 @@ from bot.features.agents.runs import (
     rules,
     texts,
 )
-from bot.features.agents.runs.jobs import booking, waits
+from bot.features.agents.runs.bookings import decisions as booking_decisions
+from bot.features.agents.runs.bookings import facts as booking_facts
+from bot.features.agents.runs.jobs import waits
 from bot.features.agents.runs.jobs.watcher import JobWatcher
 from bot.features.agents.runs.plan_review import facts as plan_review_facts
 from bot.features.agents.runs.plan_review import rules as plan_review_rules
 from bot.features.agents.runs.push_watcher import PushWatcher
-from bot.features.agents.runs.reviews import facts as review_facts
-from bot.features.agents.runs.reviews import rules as review_rules
 from bot.features.agents.runs.turns.request_watcher import RequestWatcher
 from bot.features.agents.runs.watcher import LostAttemptWatcher
 from bot.orchestrator.feature import Feature
@@ -44,10 +44,9 @@ AGENT_RUNS_FEATURE = Feature(
         *merge_test_facts.FOLDS,
         *pin_facts.FOLDS,
         *push_facts.FOLDS,
-        *booking.FOLDS,
         waits.FOLD,
         *retired_kinds.FOLDS,
-        *review_facts.FOLDS,
+        *booking_facts.FOLDS,
         plan_review_facts.FOLD,
         requests.FOLD,
     ),
@@ -76,10 +75,9 @@ AGENT_RUNS_FEATURE = Feature(
         *merge_test_facts.LOG_DESCRIPTIONS,
         *pin_facts.LOG_DESCRIPTIONS,
         *push_facts.LOG_DESCRIPTIONS,
-        *booking.LOG_DESCRIPTIONS,
         *waits.LOG_DESCRIPTIONS,
         *retired_kinds.LOG_DESCRIPTIONS,
-        *review_facts.LOG_DESCRIPTIONS,
+        *booking_facts.LOG_DESCRIPTIONS,
         *plan_review_facts.LOG_DESCRIPTIONS,
     ),
     rules=(
@@ -90,9 +88,8 @@ AGENT_RUNS_FEATURE = Feature(
         merge_test_facts.decide_merge_test,
         pin_facts.decide_test_report,
         push_rules.decide_push,
-        review_rules.decide_review_call,
         plan_review_rules.decide_plan_review,
-        booking.decide_job_call,
+        booking_decisions.decide_booking_call,
         waits.decide_job_wait,
     ),
     decision_inputs=(
@@ -101,9 +98,8 @@ AGENT_RUNS_FEATURE = Feature(
         merge_test_facts.NEEDS,
         pin_facts.NEEDS,
         push_rules.NEEDS,
-        booking.NEEDS,
         waits.NEEDS,
-        review_rules.NEEDS,
+        booking_decisions.NEEDS,
         plan_review_rules.NEEDS,
     ),
     workers=(LostAttemptWatcher, JobWatcher, PushWatcher, RequestWatcher),

@@ -12,9 +12,9 @@ from bot.features.agents.claims.of_repairs import rules as repairs
 from bot.features.agents.claims.of_repairs.facts import RepairNoted
 from bot.features.agents.repairs.tracking import record_pull_maker
 from bot.features.agents.runs import joint_rules
+from bot.features.agents.runs.bookings.limits import has_running_attempt
 from bot.features.agents.runs.facts import EndCalled
 from bot.features.agents.runs.joint_facts import MemberChanged
-from bot.features.agents.runs.limits import has_running_attempt
 from bot.features.agents.runs.pin_facts import UndeliveredResultChanged, deliver_result
 from bot.features.agents.runs.push_facts import (
     PendingPushChanged,

@@ -2,11 +2,15 @@
 
 from bot.basics.frozen import dataclass, replace
 from bot.basics.vocabulary import Index, Instant, IssueId
-from bot.features.agents.runs.jobs.booking import JobBooked, store_booking
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
-from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS, add_usage_today, get_profile_account
+from bot.state.feature_tables.accounts import (
+    PROFILE_ACCOUNTS,
+    charge_profile,
+    get_profile_account,
+    store_job_booking,
+)
 from bot.state.feature_tables.bookings import Booking, Charge, JobBooking, Usage
 from bot.state.feature_tables.pull_tests import CommitResult
 from bot.state.fold.facts import FactFold
@@ -62,7 +66,8 @@ class PlanReviewCharged(Fact):
 
 
 def _charge(branch: State, profile: str, usage: Usage, index: Index, now: Instant, *, is_review: bool) -> None:
-    account = add_usage_today(get_profile_account(profile, branch), usage, now)
+    charge_profile(branch, profile, usage, index, now)
+    account = get_profile_account(profile, branch)
     others = tuple(job for job in account.jobs if (job.reviewed_plan is not None) != is_review)
     PROFILE_ACCOUNTS.put(branch, profile, replace(account, jobs=others), index)
 
@@ -71,16 +76,16 @@ def _fold_reading(branch: State, fact: ReadingBooked, index: Index, now: Instant
     _charge(branch, fact.profile, fact.charge, index, now, is_review=False)
     if old := fact.booking:
         use = Booking(old.token, fact.profile, now, old.most_time, old.most_cost, old.time, old.cost)
-        store_booking(branch, JobBooked(JobBooking(use)), index, now)
+        store_job_booking(branch, JobBooking(use), index)
 
 
 def _fold_review_booked(branch: State, fact: PlanReviewBooked, index: Index, now: Instant) -> None:
     old = fact.booking
-    store_booking(branch, JobBooked(JobBooking(old.review, old.plan, old.author)), index, now)
+    store_job_booking(branch, JobBooking(old.review, old.plan, old.author), index)
 
 
 def _fold_review_charged(branch: State, fact: PlanReviewCharged, index: Index, now: Instant) -> None:
-    _charge(branch, fact.charge.profile, fact.charge.usage, index, now, is_review=True)
+    _charge(branch, fact.charge.profile, fact.charge.review_usage, index, now, is_review=True)
 
 
 FOLDS = (

@@ -6,7 +6,7 @@ One decision covers the claim, the limits and the attempt together. This module 
 from collections.abc import Iterator
 
 from bot.basics.frozen import replace
-from bot.basics.vocabulary import HOUR, Duration, Index, Instant, IssueId
+from bot.basics.vocabulary import HOUR, Index, Instant, IssueId
 from bot.features.agents.claims.facts import ClaimEnded, ClaimRenewed, End
 from bot.features.agents.claims.hold_facts import QuestionAsked, QuestionPosted
 from bot.features.agents.claims.inbounds import WorkCalled, WorkCallVerb
@@ -18,6 +18,9 @@ from bot.features.agents.claims.rules import evaluate_work_call
 from bot.features.agents.repairs import replies
 from bot.features.agents.repairs.tracking import record_pull_maker
 from bot.features.agents.runs import fallbacks, joint_rules, push_rules
+from bot.features.agents.runs.bookings.decisions import charge_lost_review
+from bot.features.agents.runs.bookings.limits import build_budget
+from bot.features.agents.runs.bookings.metering import apply_report, compute_charge
 from bot.features.agents.runs.facts import (
     AttemptBegun,
     AttemptCharged,
@@ -36,10 +39,8 @@ from bot.features.agents.runs.facts import (
     prepare_run,
 )
 from bot.features.agents.runs.joint_facts import ProofAmended, TogetherCalled
-from bot.features.agents.runs.limits import build_budget
 from bot.features.agents.runs.pin_facts import deliver_result
 from bot.features.agents.runs.repair_triggers import list_repair_triggers
-from bot.features.agents.runs.reviews.rules import charge_lost_review
 from bot.features.agents.runs.turns.batches import select_deciding_runs
 from bot.features.agents.runs.turns.guard import StartGuard
 from bot.features.agents.runs.workflows.facts import decide_to_keep_workflows
@@ -50,7 +51,7 @@ from bot.record.action import Reply
 from bot.record.clients import INTERRUPTIONS, NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.record.fact import Fact, TerminalCommandAnswered
 from bot.record.inbound import Inbound
-from bot.state.feature_tables.accounts import PROFILES_PLACEHOLDER_ITEM, ProfilePause, find_booking
+from bot.state.feature_tables.accounts import PROFILES_PLACEHOLDER_ITEM, find_booking
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt, InterventionReason, Run, find_attempt
 from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.bookings import AttemptBooking, pick_larger_cost
@@ -62,8 +63,6 @@ from bot.state.model import State
 from bot.work.graph import find_reachable
 from bot.work.status import build_work_for_readers
 
-MAX_HEARTBEAT_INTERVAL = Duration(60_000)
-"""The longest interval between two heartbeats of an attempt in the log."""
 _NEED_BY_ENDING = {
     AgentAttemptEnding.WORKFLOW_FILES: InterventionReason.WORKFLOW_FILES,
     AgentAttemptEnding.FOREIGN_COMMITS: InterventionReason.FOREIGN_COMMITS,
@@ -110,11 +109,6 @@ def find_booking_claim(booking: AttemptBooking, state: State) -> Claim | None:
     """Return the claim that belongs to a running attempt, or None if that claim has ended or been replaced."""
     claim = CLAIMS.of(state).get(booking.item)
     return claim if claim and claim.token == booking.token else None
-
-
-def compute_heartbeat_interval(booking: AttemptBooking) -> Duration:
-    """Return the time after which the next heartbeat of a running attempt must be written to the log."""
-    return Duration(min(MAX_HEARTBEAT_INTERVAL, booking.lasting // 5))
 
 
 def decide_attempt_start(call: StartCalled, state: State, now: Instant) -> Decision:
@@ -206,19 +200,13 @@ def _decide_question(
 
 
 def apply_heartbeat(call: BeatCalled, booking: AttemptBooking, state: State, now: Instant) -> AttemptBooking:
-    """Return ``booking`` updated with the heartbeat's time and cost, and with what the limits allow now.
-
-    The time and the cost never shrink.
-    """
+    """Return ``booking`` updated with the heartbeat's time and cost, and with what the limits allow now."""
     run = AGENT_RUNS.of(state).get(booking.item, Run(now))
     budget = build_budget(call.profile, state, now, booking.declared)
     most_time, most_cost = budget.compute_allowance(run, booking)
     return replace(
-        booking,
+        apply_report(booking, call.time, call.cost, now),
         digest=call.digest or booking.digest,
-        seen=now,
-        time=max(call.time, booking.time),
-        cost=pick_larger_cost(call.cost, booking.cost),
         most_time=most_time,
         most_cost=most_cost,
         earlier_cost=booking.largest_allowance,
@@ -234,25 +222,11 @@ def _decide_heartbeat(call: BeatCalled, state: State, now: Instant) -> tuple[Fac
     return ClaimRenewed(booking.item), AttemptReported(booking.item, call.profile, new_booking)
 
 
-def estimate_time_of_lost_attempt(booking: AttemptBooking, now: Instant) -> int:
-    """Return the longest time, in milliseconds, that the agent of a killed runner can have worked on the attempt."""
-    if not booking.time:
-        return 0
-    time = booking.time + max(0, min(now - booking.seen, compute_heartbeat_interval(booking)))
-    return time if booking.most_time is None else max(booking.time, min(time, booking.most_time))
-
-
 def build_attempt_ended(call: EndCalled, booking: AttemptBooking) -> AttemptEnded:
-    """Return the fact that ends an attempt, with the time and cost to charge for it.
-
-    An agent that ran but reported no cost is charged its largest allowance, unless it was not signed in or
-    had no quota.
-    """
-    time = max(call.time, booking.time)
-    cost = pick_larger_cost(call.cost, booking.cost)
+    """Return the fact that ends an attempt, with the time and cost to charge for it."""
+    booking = apply_report(booking, call.time, call.cost, booking.seen)
     was_refused_by_provider = call.ending in (AgentAttemptEnding.SIGN_IN, AgentAttemptEnding.QUOTA)
-    estimated = cost is None and time > 0 and not was_refused_by_provider and booking.largest_allowance is not None
-    cost = booking.largest_allowance if estimated else cost
+    charge = compute_charge(call.profile, booking, has_reached_model=not was_refused_by_provider)
     pull = call.pull if call.ending is AgentAttemptEnding.PULL_REQUEST else None
     broke_off = call.broke_off and pull is not None
     return AttemptEnded(
@@ -260,9 +234,9 @@ def build_attempt_ended(call: EndCalled, booking: AttemptBooking) -> AttemptEnde
         profile=call.profile,
         token=call.token,
         ending=call.ending,
-        time=time,
-        cost=cost,
-        estimated=estimated,
+        time=charge.time,
+        cost=charge.cost,
+        estimated=charge.estimated,
         pull=pull,
         broke_off=broke_off,
         set_up_fault=call.set_up_fault,
@@ -404,7 +378,7 @@ def decide_limits_change(call: LimitsCalled, state: State, now: Instant) -> tupl
     """
     budget = build_budget(call.profile, state, now)
     raises_limit = any(value > budget.limits.get(name, value) for name, value in call.limits)
-    ends_persons_pause = call.paused is False and budget.pause == ProfilePause()
+    ends_persons_pause = call.paused is False and budget.is_paused_by_person
     if call.by_agent and (raises_limit or ends_persons_pause or call.unset):
         return ()
     kept_limits = {name: value for name, value in budget.account.chosen if name not in call.unset}

@@ -4,10 +4,11 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import Instant
 from bot.features.agents.claims.expiry import MIN_SCAN_INTERVAL, STARTUP_GRACE_PERIOD
 from bot.features.agents.claims.pull_lookup import fetch_pull_from_github
+from bot.features.agents.runs.bookings.metering import estimate_lost_time
 from bot.features.agents.runs.branches import get_head_branch_name, is_runner_branch
 from bot.features.agents.runs.facts import EndCalled
 from bot.features.agents.runs.push_rules import has_announced_push
-from bot.features.agents.runs.rules import estimate_time_of_lost_attempt, find_booking_claim
+from bot.features.agents.runs.rules import find_booking_claim
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.clients import AgentAttemptEnding
 from bot.record.payload import Received
@@ -21,7 +22,7 @@ _CAUSE_PREFIX = "attempt:"
 
 def build_vanished_end_call(profile: str, booking: AttemptBooking, now: Instant) -> EndCalled:
     """Return the call that ends an attempt on behalf of a runner that has disappeared."""
-    time = estimate_time_of_lost_attempt(booking, now)
+    time = estimate_lost_time(booking, now)
     return EndCalled(booking.item, profile, booking.token, AgentAttemptEnding.VANISHED, time)
 
 

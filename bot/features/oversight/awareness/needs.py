@@ -10,7 +10,7 @@ from enum import StrEnum
 from bot.basics.vocabulary import DraftId, Instant, IssueId, Language
 from bot.features.agents.batches.left_out import describe_left_out_repositories
 from bot.features.agents.orders.texts import describe_trouble, list_visible_orders, needs_attention
-from bot.features.agents.runs.limits import build_budget
+from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.runs.turn import Mover, Turn, TurnCause
 from bot.features.agents.runs.turns.finder import TurnFinder
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS, LiveFacts

@@ -12,10 +12,9 @@ from bot.basics.vocabulary import DraftId, Instant, IssueId, UserId
 from bot.features.agents.claims.facts import ClaimEnded, End
 from bot.features.agents.claims.inbounds import ClaimRefused, WorkCalled
 from bot.features.agents.claims.messages import WorkRefused
+from bot.features.agents.runs.bookings.facts import JobCharged, ReviewCharged
 from bot.features.agents.runs.facts import AttemptBegun
-from bot.features.agents.runs.jobs.booking import JobCharged
 from bot.features.agents.runs.retired_kinds import PlanReviewCharged
-from bot.features.agents.runs.reviews.facts import ReviewCharged
 from bot.features.oversight.performance.progress import FINISHED_STATUS, NO_WORK_STATUS, MeasuredStatus, StatusTracker
 from bot.features.oversight.performance.slots import SlotTracker
 from bot.features.plans.drafts import facts as drafts

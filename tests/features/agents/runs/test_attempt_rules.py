@@ -5,8 +5,9 @@ import pytest
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import DAY, IssueId, ItemState, Relation
 from bot.features.agents.runs import rules
+from bot.features.agents.runs.bookings.limits import build_budget
+from bot.features.agents.runs.bookings.metering import estimate_lost_time
 from bot.features.agents.runs.facts import BaseCalled, BeatCalled, EndCalled, LimitsCalled, StartCalled
-from bot.features.agents.runs.limits import build_budget
 from bot.features.agents.runs.service.handlers import _should_log_heartbeat
 from bot.features.agents.runs.turns.guard import count_closed_pulls
 from bot.record.clients import AgentAttemptEnding as Ending
@@ -163,7 +164,7 @@ def test_heartbeat_is_logged_if_a_killed_runner_would_else_be_charged_too_little
     ],
 )
 def test_lost_attempt_is_charged_the_longest_time_that_its_agent_can_have_worked(booking, time):
-    assert rules.estimate_time_of_lost_attempt(booking, NOW) == time
+    assert estimate_lost_time(booking, NOW) == time
 
 
 @pytest.mark.parametrize(

@@ -3,8 +3,8 @@
 import pytest
 
 from bot.basics.frozen import replace
+from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.runs.fallbacks import can_run_soon, choose_profile
-from bot.features.agents.runs.limits import build_budget
 from bot.record.clients import AgentAttemptEnding as Ending
 from bot.state.feature_tables.accounts import ProfilePause, RunnerBackoff
 from bot.state.feature_tables.attempts import Run

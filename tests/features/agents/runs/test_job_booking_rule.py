@@ -3,9 +3,11 @@
 import pytest
 
 from bot.basics.frozen import replace
-from bot.features.agents.runs.jobs.booking import JobStartCalled, JobUseCalled, build_lost_job_call, decide_job_call
-from bot.features.agents.runs.limits import build_budget
-from bot.features.agents.runs.reviews.rules import LOG_INTERVAL, MAX_READING_TIME, is_worth_logging
+from bot.features.agents.runs.bookings.decisions import MAX_READING_TIME, decide_booking_call
+from bot.features.agents.runs.bookings.facts import JobStartCalled, JobUseCalled
+from bot.features.agents.runs.bookings.limits import build_budget
+from bot.features.agents.runs.bookings.metering import LOG_INTERVAL, is_worth_logging
+from bot.features.agents.runs.jobs.watcher import build_lost_job_call
 from bot.record.clients import AgentAttemptEnding as Ending
 from bot.state.feature_tables.accounts import ProfilePause, get_profile_account
 from bot.state.feature_tables.attempts import Run
@@ -22,7 +24,7 @@ OTHER_REVIEW = replace(OTHER_JOB, reviewed_plan=ISSUE)
 
 def decide(state, *calls):
     for call in calls:
-        state = apply_facts(state, decide_job_call(call, build_situation(state)).facts)
+        state = apply_facts(state, decide_booking_call(call, build_situation(state)).facts)
     return get_profile_account(PROFILE, state)
 
 
@@ -84,4 +86,4 @@ def test_report_of_a_running_job_is_stored_and_not_charged_yet():
     ],
 )
 def test_report_is_logged_if_a_lost_runner_would_else_be_charged_too_little(logged_time, time, cost, is_logged):
-    assert is_worth_logging(time, cost, replace(USE, time=logged_time)) is is_logged
+    assert is_worth_logging(replace(USE, time=logged_time), time, cost) is is_logged

@@ -3,17 +3,17 @@
 import pytest
 
 from bot.basics.frozen import replace
-from bot.features.agents.runs.facts import EndCalled
-from bot.features.agents.runs.reviews.facts import ReviewStartCalled, ReviewUseCalled
-from bot.features.agents.runs.reviews.rules import (
-    LOG_INTERVAL,
+from bot.features.agents.runs.bookings.decisions import (
     MAX_READING_TIME,
     MAX_REVIEWS_PER_ATTEMPT,
     ReviewRefusal,
     book_review,
     charge_lost_review,
-    decide_review_call,
+    decide_booking_call,
 )
+from bot.features.agents.runs.bookings.facts import ReviewStartCalled, ReviewUseCalled
+from bot.features.agents.runs.bookings.metering import LOG_INTERVAL, compute_reservation
+from bot.features.agents.runs.facts import EndCalled
 from bot.features.agents.runs.rules import decide_runner_call
 from bot.record.clients import AgentAttemptEnding as Ending
 from bot.state.feature_tables.accounts import ProfilePause, find_booking, get_profile_account
@@ -40,7 +40,7 @@ def build_judge_row(limits=None, **fields):
 
 def decide(state, *calls):
     for call in calls:
-        rule = decide_runner_call if isinstance(call, EndCalled) else decide_review_call
+        rule = decide_runner_call if isinstance(call, EndCalled) else decide_booking_call
         state = apply_facts(state, rule(call, build_situation(state)).facts)
     return state
 
@@ -128,7 +128,7 @@ def test_review_by_the_authors_profile_is_taken_out_of_the_attempts_reservation(
 
 @pytest.mark.parametrize(("time", "cost", "reserved"), [(5, None, (100, 50)), (105, 60, (105, 60))])
 def test_review_reserves_its_allowance_or_all_that_it_has_overspent(time, cost, reserved):
-    reservation = replace(REVIEW, time=time, cost=cost).reservation
+    reservation = compute_reservation(replace(REVIEW, time=time, cost=cost))
     assert (reservation.time, reservation.cost) == reserved
 
 

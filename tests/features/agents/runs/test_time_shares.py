@@ -7,11 +7,10 @@ import pytest
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import DAY, IssueId
+from bot.features.agents.runs.bookings.decisions import ReviewRefusal, book_review, decide_job_start
+from bot.features.agents.runs.bookings.facts import JobStartCalled, ReviewStartCalled
+from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.runs.facts import BeatCalled
-from bot.features.agents.runs.jobs.booking import JobStartCalled, decide_job_start
-from bot.features.agents.runs.limits import build_budget
-from bot.features.agents.runs.reviews.facts import ReviewStartCalled
-from bot.features.agents.runs.reviews.rules import ReviewRefusal, book_review
 from bot.features.agents.runs.rules import apply_heartbeat
 from bot.state.feature_tables.attempts import AGENT_RUNS, Run
 from bot.state.feature_tables.bookings import Usage

@@ -2,8 +2,8 @@
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Duration, Instant, IssueId
+from bot.features.agents.runs.bookings.limits import list_running_bookings
 from bot.features.agents.runs.head_tests.requests import QUIET_TIME
-from bot.features.agents.runs.limits import list_running_bookings
 from bot.features.pulls.merging.testing.testers import describe_test_job, map_due_tests, plan_merge_test
 from bot.findings.foreign_commits import is_head_test_due
 from bot.orchestrator.jobs.job import Job, Readiness, TestedCommands

@@ -3,8 +3,10 @@
 from collections import deque
 
 from bot.basics.vocabulary import Duration, Instant, IssueId
-from bot.features.agents.runs.jobs.booking import PLAN_REVIEW_KIND, build_lost_job_call
+from bot.features.agents.runs.bookings.facts import JobUseCalled
+from bot.features.agents.runs.bookings.metering import estimate_lost_time
 from bot.features.agents.runs.jobs.waits import RETURN_CHECKS, JobWaitSeen, settle_wait
+from bot.features.agents.runs.plan_review.facts import PLAN_REVIEW_KIND
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.jobs.board import CHECK_INTERVAL, JobBoard, Lease
 from bot.orchestrator.jobs.job import Job, JobView, Readiness, Taker
@@ -12,6 +14,7 @@ from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
 from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS, find_job_booking, list_job_bookings
+from bot.state.feature_tables.bookings import JobBooking
 from bot.state.feature_tables.drops import DROPS
 from bot.state.feature_tables.job_waits import JOB_WAITS, JobWait
 from bot.state.feature_tables.merges import MERGE_REQUESTS
@@ -41,6 +44,12 @@ def restore_leases(board: JobBoard, state: State) -> None:
             board.add_lease(Lease(token, job, taker))
         else:
             board.add_lease(Lease(token, Job(kind="", subject=token), taker, is_lost=True))
+
+
+def build_lost_job_call(job: JobBooking, now: Instant) -> JobUseCalled:
+    """Return the call that ends a job on behalf of a runner that has disappeared."""
+    use = job.use
+    return JobUseCalled(use.profile, use.name, estimate_lost_time(use, now), use.cost, has_ended=True, is_lost=True)
 
 
 def _select_if_jobs_may_wait(state: State) -> State | None:

@@ -1,7 +1,7 @@
 """Says whether a joint run is complete, and whether its review still stands. Pure."""
 
 from bot.basics.vocabulary import IssueId, ItemKind, ItemState
-from bot.features.agents.runs.limits import has_running_attempt
+from bot.features.agents.runs.bookings.limits import has_running_attempt
 from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.runs.turns.pulls import find_pull_cause
 from bot.features.pulls.merging.findings.reviewed_heads import find_changed_pulls, list_heads_with_same_work

@@ -10,6 +10,9 @@ from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview, Plan
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 
+PLAN_REVIEW_KIND = "plan_review"
+"""The only kind of job that has an agent and outlasts its leader."""
+
 
 @kind("plan-review-called")
 class PlanReviewCalled(FeatureInbound):

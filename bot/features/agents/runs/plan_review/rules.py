@@ -4,14 +4,14 @@ from collections.abc import Iterator
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Duration, Instant, IssueId
-from bot.features.agents.runs.jobs.booking import JobBooked, JobCharged, JobUseCalled, allot_use, decide_job_use
-from bot.features.agents.runs.limits import build_budget
+from bot.features.agents.runs.bookings.decisions import book_job, decide_job_use, record_reviewer_limits
+from bot.features.agents.runs.bookings.facts import JobBooked, JobCharged, JobUseCalled
+from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.runs.plan_review.facts import (
     PlanReviewCalled,
     PlanReviewChanged,
     PlanReviewReported,
 )
-from bot.features.agents.runs.reviews.rules import record_reviewer_limits
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
@@ -82,8 +82,7 @@ def decide_start(call: PlanReviewCalled, state: State, now: Instant) -> tuple[Fa
     if is_merge_requested(call.item, review.heads, state):
         return ()
     begun_count = count_begun_reviews(earlier, review.heads)
-    is_paused = budget.pause is not None and budget.pause.only is None
-    if review.stage is PlanReviewStage.RUNNING and (is_paused or budget.find_spent_daily_limit()):
+    if review.stage is PlanReviewStage.RUNNING and (budget.is_paused or budget.find_spent_daily_limit()):
         review = replace(review, stage=PlanReviewStage.WAITS_FOR_LIMIT)
     if review.stage is not PlanReviewStage.RUNNING:
         review = replace(review, name="")
@@ -94,7 +93,7 @@ def decide_start(call: PlanReviewCalled, state: State, now: Instant) -> tuple[Fa
     return (
         *record_reviewer_limits(call.author, review.profile, call.declared, state),
         PlanReviewChanged(call.item, replace(review, number=begun_count + 1)),
-        JobBooked(JobBooking(allot_use(review.name, budget), call.item, call.author)),
+        JobBooked(JobBooking(book_job(review.name, budget), call.item, call.author)),
     )
 
 

@@ -4,7 +4,7 @@ from collections.abc import Iterable
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, RepoId
-from bot.features.agents.runs.limits import list_running_bookings
+from bot.features.agents.runs.bookings.limits import list_running_bookings
 from bot.features.agents.runs.service.reports import ReportStore
 from bot.orchestrator.jobs.board import JobBoard
 from bot.runner_api.activity import Activity

@@ -14,10 +14,11 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import Index, IssueId
 from bot.features.agents.claims.inbounds import AgentChanged
 from bot.features.agents.runs import rules
+from bot.features.agents.runs.bookings.limits import build_budget
+from bot.features.agents.runs.bookings.metering import compute_log_interval, is_worth_logging
 from bot.features.agents.runs.branches import is_runner_branch
 from bot.features.agents.runs.consent.facts import build_consent_call
 from bot.features.agents.runs.facts import BaseCalled, BeatCalled, EndCalled, LimitsCalled
-from bot.features.agents.runs.limits import build_budget
 from bot.features.agents.runs.push_facts import PushCalled
 from bot.features.agents.runs.service import consent, drops, listing, requesting, reviews, workflows
 from bot.features.agents.runs.service.activities import list_running_programs, select_cut_off_items
@@ -80,9 +81,6 @@ from bot.state.feature_tables.run_requests import RunRequest
 from bot.state.visibility import may_readers_know
 from bot.work.reasons import WorkStatus
 from bot.work.runnable import is_plan, list_issues_to_run
-
-COST_STEPS_PER_ALLOWANCE = 20
-"""A heartbeat is written to the log when the cost has grown by more than the allowance divided by this number."""
 
 
 class RunService:
@@ -550,13 +548,11 @@ def _build_issue_scoped_caller(caller: Caller, job: types.RunnerJob) -> Caller:
 def _should_log_heartbeat(old: AttemptBooking, new: AttemptBooking) -> bool:
     """Return whether a heartbeat must be written to the log.
 
-    It must if it is needed to renew the claim, or if a runner that is killed would otherwise be charged too
-    little.
+    It must if it is needed to renew the claim, if the allowance has changed, or if a runner that is killed would
+    otherwise be charged too little.
     """
-    cost_increase = (new.cost or 0) - (old.cost or 0)
     return (
-        not 0 <= new.seen - old.seen < rules.compute_heartbeat_interval(old)
+        not 0 <= new.seen - old.seen < compute_log_interval(old)
         or (new.most_time, new.most_cost) != (old.most_time, old.most_cost)
-        or (bool(new.time), new.cost is None) != (bool(old.time), old.cost is None)
-        or (new.most_cost is not None and cost_increase * COST_STEPS_PER_ALLOWANCE > new.most_cost)
+        or is_worth_logging(old, new.time, new.cost)
     )

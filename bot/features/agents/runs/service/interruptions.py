@@ -2,12 +2,11 @@
 
 from bot.api.caller import Caller
 from bot.features.agents.runs import rules
+from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.runs.joint_rules import find_closed_pull
-from bot.features.agents.runs.limits import build_budget
 from bot.features.agents.runs.push_guard import WAITS_TO_MERGE_MESSAGE, would_push_to_pull_awaiting_merge
 from bot.orchestrator.runtime.freshness import StalenessSummary
 from bot.record.clients import AgentAttemptEnding
-from bot.state.feature_tables.accounts import ProfilePause
 from bot.state.feature_tables.batches import find_accepted_no_change
 from bot.state.feature_tables.bookings import AttemptBooking
 from bot.state.feature_tables.holds import QUESTIONS
@@ -46,7 +45,7 @@ def find_interruption(caller: Caller, booking: AttemptBooking) -> tuple[AgentAtt
         return AgentAttemptEnding.STOPPED, "the pull request of its plan was closed"
     if rules.find_booking_claim(booking, state) is None:
         return AgentAttemptEnding.STOPPED, "its claim has ended"
-    if build_budget(caller.holder.agent, state, caller.ports.now()).pause == ProfilePause():
+    if build_budget(caller.holder.agent, state, caller.ports.now()).is_paused_by_person:
         return AgentAttemptEnding.STOPPED, "the profile is paused"
     return None
 

@@ -7,9 +7,9 @@ from functools import cached_property
 from bot.api.caller import Caller
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import Instant, IssueId, RepoId
+from bot.features.agents.runs.bookings.limits import list_running_bookings
 from bot.features.agents.runs.joint_lookup import JointRunLookup
 from bot.features.agents.runs.joint_rules import map_needed_repositories
-from bot.features.agents.runs.limits import list_running_bookings
 from bot.features.agents.runs.service.joint_selection import build_preview_state
 from bot.features.agents.runs.service.known_runners import describe_runner
 from bot.features.agents.runs.service.obstacle_texts import explain_runner_obstacle

@@ -5,8 +5,8 @@ from msgspec.structs import replace as replace_struct
 from bot.api.caller import Caller
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId
+from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.runs.fallbacks import has_fallback
-from bot.features.agents.runs.limits import build_budget
 from bot.features.agents.runs.service.deliveries import list_commits_to_judge
 from bot.features.agents.runs.service.joint_selection import describe_joint_run
 from bot.features.agents.runs.service.questions import get_item_language

@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from bot.api.caller import Caller
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import DAY, IssueId
-from bot.features.agents.runs.limits import ProfileBudget, build_budget
+from bot.features.agents.runs.bookings.limits import ProfileBudget, build_budget
 from bot.features.agents.runs.service.known_runners import KnownRunners
 from bot.features.agents.runs.service.obstacle_texts import explain_pause_or_fault
 from bot.features.agents.runs.service.reports import ReportStore

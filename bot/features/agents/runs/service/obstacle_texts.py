@@ -1,7 +1,7 @@
 """Words the pauses, faults and limits that hold up a profile, for the dry run and for ``ecos run status``."""
 
+from bot.features.agents.runs.bookings.limits import ProfileBudget
 from bot.features.agents.runs.faults import find_runner_faults
-from bot.features.agents.runs.limits import ProfileBudget
 from bot.features.agents.runs.turn import TurnCause
 from bot.messaging.events.formats import format_timestamp
 from bot.runner_api import runs as types

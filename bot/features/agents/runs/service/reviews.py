@@ -2,9 +2,10 @@
 
 from bot.api.caller import Caller
 from bot.basics.vocabulary import Index
-from bot.features.agents.runs.limits import build_budget
-from bot.features.agents.runs.reviews.facts import ReviewStartCalled, ReviewUseCalled
-from bot.features.agents.runs.reviews.rules import ReviewRefusal, book_review, is_worth_logging
+from bot.features.agents.runs.bookings.decisions import ReviewRefusal, book_review
+from bot.features.agents.runs.bookings.facts import ReviewStartCalled, ReviewUseCalled
+from bot.features.agents.runs.bookings.limits import build_budget
+from bot.features.agents.runs.bookings.metering import is_worth_logging
 from bot.features.agents.runs.service.runner_calls import RunnerCalls
 from bot.features.agents.runs.service.units import (
     compute_remaining,
@@ -13,7 +14,7 @@ from bot.features.agents.runs.service.units import (
 )
 from bot.record.draft import CrewFault
 from bot.runner_api.reviews import BeginReview, ReportReview, ReviewAllowance
-from bot.state.feature_tables.accounts import ProfilePause, find_booking
+from bot.state.feature_tables.accounts import find_booking
 from bot.state.feature_tables.bookings import MICROS_PER_DOLLAR, AttemptBooking
 
 _ATTEMPT_ENDED = ReviewAllowance(fault=CrewFault.AGENT_STOPPED, detail="the attempt has ended")
@@ -77,8 +78,7 @@ async def record_review_use(calls: RunnerCalls, caller: Caller, params: ReportRe
         cost=convert_dollars_to_cost(params.dollars),
         has_ended=params.is_last,
     )
-    if call.has_ended or is_worth_logging(call.time, call.cost, booking.review):
+    if call.has_ended or is_worth_logging(booking.review, call.time, call.cost):
         await calls.submit(call)
     budget = build_budget(booking.review.profile, caller.state, caller.ports.now())
-    is_paused_by_person = budget.pause == ProfilePause()
-    return not (params.is_last or is_paused_by_person)
+    return not (params.is_last or budget.is_paused_by_person)

@@ -3,11 +3,10 @@
 from bot.api.calls import Calls
 from bot.basics.errors import OperationFailed, RequestParked
 from bot.basics.vocabulary import IssueId, RepoId
+from bot.features.agents.runs.bookings.facts import JobStartCalled, JobUseCalled, ReviewStartCalled, ReviewUseCalled
 from bot.features.agents.runs.facts import BaseCalled, BeatCalled, EndCalled, StartCalled
-from bot.features.agents.runs.jobs.booking import JobStartCalled, JobUseCalled
 from bot.features.agents.runs.plan_review.facts import PlanReviewCalled, PlanReviewReported
 from bot.features.agents.runs.push_facts import PushCalled
-from bot.features.agents.runs.reviews.facts import ReviewStartCalled, ReviewUseCalled
 from bot.record.text import Text
 from bot.state.feature_tables.accounts import PROFILES_PLACEHOLDER_ITEM
 

@@ -17,13 +17,14 @@ from bot.basics.vocabulary import Duration, Index, IssueId
 from bot.features.agents.claims.barriers import AgentBarrier, find_runner_barrier
 from bot.features.agents.claims.inbounds import WorkCalled, WorkCallVerb
 from bot.features.agents.claims.rules import find_status_refusal
+from bot.features.agents.runs.bookings.limits import build_budget, is_requested_despite_failing_base
+from bot.features.agents.runs.bookings.metering import estimate_lost_time
 from bot.features.agents.runs.branches import is_runner_branch
 from bot.features.agents.runs.facts import BeatCalled, StartCalled, prepare_run
 from bot.features.agents.runs.fallbacks import has_free_slot
 from bot.features.agents.runs.joint_lookup import JointRunLookup
 from bot.features.agents.runs.joint_rules import find_open_pull
-from bot.features.agents.runs.limits import build_budget, is_requested_despite_failing_base
-from bot.features.agents.runs.rules import decide_attempt_start, estimate_time_of_lost_attempt, find_booking_claim
+from bot.features.agents.runs.rules import decide_attempt_start, find_booking_claim
 from bot.features.agents.runs.service.batch_pacing import wait_for_room
 from bot.features.agents.runs.service.consent import (
     fetch_unallowed,
@@ -296,7 +297,7 @@ class AttemptStarter:
             job = await describe_job(caller, item, pull.id if pull else None, branch)
             if booking.is_repair or pull is None or is_runner_branch(job.branch or "", item, caller.state):
                 secret = generate_token()
-                time = estimate_time_of_lost_attempt(booking, now)
+                time = estimate_lost_time(booking, now)
                 await self.runner_calls.submit(
                     BeatCalled(
                         item=item, profile=profile, token=booking.token, time=time, cost=None, digest=hash_token(secret)

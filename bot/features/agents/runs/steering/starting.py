@@ -8,7 +8,7 @@ from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId, Permission, RepoId
 from bot.commands.arguments import ArgumentSlot
 from bot.features.agents.proposals.texts import SplitMistake
-from bot.features.agents.runs.limits import is_base_failing
+from bot.features.agents.runs.bookings.limits import is_base_failing
 from bot.features.agents.runs.requests import RunRequested
 from bot.features.agents.runs.steering.commands import RunCommand, list_targets_of_person
 from bot.features.agents.runs.steering.refusals import RefusalReason, RunChoiceRefused, SteeringRefused

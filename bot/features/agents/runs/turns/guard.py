@@ -4,8 +4,8 @@ from collections.abc import Collection
 from functools import cache, partial
 
 from bot.basics.vocabulary import HOUR, IssueId
+from bot.features.agents.runs.bookings.limits import ProfileBudget, list_running_bookings
 from bot.features.agents.runs.joint_rules import find_joint_wait_reason, needs_new_pull
-from bot.features.agents.runs.limits import ProfileBudget, list_running_bookings
 from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.runs.turns.batches import find_batch_obstacle
 from bot.state.feature_tables.attempts import AGENT_RUNS, find_intervention_reason

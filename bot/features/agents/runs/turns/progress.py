@@ -1,7 +1,7 @@
 """Says whether anything can go on without a person, which is when the machine should stay awake."""
 
 from bot.basics.vocabulary import Duration
-from bot.features.agents.runs.limits import list_running_bookings
+from bot.features.agents.runs.bookings.limits import list_running_bookings
 from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.runs.turns.finder import TurnFinder
 from bot.features.agents.runs.turns.live_facts import LiveFacts

@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from functools import partial
 
 from bot.basics.vocabulary import Instant, IssueId, Permission, RepoId, UserId
-from bot.features.agents.runs.limits import build_budget
+from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.runs.push_guard import would_push_to_pull_awaiting_merge
 from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.runs.turns.eligibility import Eligibility, find_text_obstacle

@@ -4,7 +4,8 @@ import pytest
 
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId
-from bot.features.agents.runs.jobs.booking import JobUseCalled, decide_job_call
+from bot.features.agents.runs.bookings.decisions import decide_booking_call
+from bot.features.agents.runs.bookings.facts import JobUseCalled
 from bot.features.agents.runs.plan_review.facts import PlanReviewCalled, PlanReviewReported
 from bot.features.agents.runs.plan_review.rules import (
     MAX_REVIEWS_PER_RUN,
@@ -36,7 +37,9 @@ def decide(rows, *calls):
     state = build_state(*rows)
     for call in calls:
         situation = build_situation(state)
-        state = apply_facts(state, decide_plan_review(call, situation).facts + decide_job_call(call, situation).facts)
+        state = apply_facts(
+            state, decide_plan_review(call, situation).facts + decide_booking_call(call, situation).facts
+        )
     return state
 
 
@@ -137,6 +140,6 @@ def test_first_result_counts_and_the_end_is_charged_once(calls, outcome, is_char
     state = decide([(PLAN_REVIEWS, ISSUE, EARLIER)], START, *calls)
 
     review = PLAN_REVIEWS.of(state)[ISSUE]
-    charge = Charge("judge", 20, 7).usage if is_charged else Usage()
+    charge = Charge("judge", 20, 7).review_usage if is_charged else Usage()
     assert (review.stage, review.findings, review.ended) == outcome
     assert (review.total, get_profile_account("judge", state).today) == (EARLIER.total + charge, charge)

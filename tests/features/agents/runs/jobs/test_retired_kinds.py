@@ -37,7 +37,7 @@ OTHER_REVIEW = JobBooking(replace(USE, name="review"), ISSUE, "author")
         (
             retired_kinds.PlanReviewCharged(ISSUE, Charge(PROFILE, 20, 7)),
             {OTHER_JOB},
-            Charge(PROFILE, 20, 7).usage,
+            Charge(PROFILE, 20, 7).review_usage,
         ),
     ],
 )

@@ -9,10 +9,10 @@ from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.basics.errors import OperationFailed, Outage, UserMistake
 from bot.basics.frozen import replace
-from bot.features.agents.runs.jobs.booking import JobUseCalled
+from bot.features.agents.runs.bookings.facts import JobUseCalled
+from bot.features.agents.runs.bookings.limits import build_budget
+from bot.features.agents.runs.bookings.metering import is_worth_logging
 from bot.features.agents.runs.jobs.watcher import restore_leases
-from bot.features.agents.runs.limits import build_budget
-from bot.features.agents.runs.reviews.rules import is_worth_logging
 from bot.features.agents.runs.service.jobs.kind import JobKind, build_view
 from bot.features.agents.runs.service.jobs.posted import PostedJobs
 from bot.features.agents.runs.service.jobs.table import JOB_KINDS
@@ -31,7 +31,7 @@ from bot.orchestrator.jobs.rights import find_job_obstacle, find_missing_right, 
 from bot.record.draft import CrewFault
 from bot.record.plain import from_plain, to_plain
 from bot.runner_api import jobs as types
-from bot.state.feature_tables.accounts import ProfilePause, find_job_booking
+from bot.state.feature_tables.accounts import find_job_booking
 from bot.state.feature_tables.bookings import MICROS_PER_DOLLAR
 from bot.state.feature_tables.job_waits import JobObstacle
 
@@ -213,7 +213,7 @@ class JobService:
         if booking := find_job_booking(report.lease, caller.state):
             time = round(report.seconds * 1000)
             cost = convert_dollars_to_cost(report.dollars)
-            if has_ended or is_worth_logging(time, cost, booking.use):
+            if has_ended or is_worth_logging(booking.use, time, cost):
                 await self._runner_calls.submit(JobUseCalled(booking.use.profile, report.lease, time, cost, has_ended))
 
     def _get_kind(self, lease: Lease) -> JobKind[Any]:
@@ -237,7 +237,7 @@ def _is_agent_paused(caller: Caller, lease: Lease) -> bool:
     """Return whether ``lease`` has an agent, and a person has paused its profile or that of its runner."""
     booking = find_job_booking(lease.token, caller.state)
     profiles = (booking.use.profile, lease.taker.agent) if booking else ()
-    return any(build_budget(profile, caller.state, caller.ports.now()).pause == ProfilePause() for profile in profiles)
+    return any(build_budget(profile, caller.state, caller.ports.now()).is_paused_by_person for profile in profiles)
 
 
 def _acts_for(caller: Caller, taker: Taker) -> bool:

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from bot.api.caller import Caller
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId
-from bot.features.agents.runs.limits import has_running_attempt
+from bot.features.agents.runs.bookings.limits import has_running_attempt
 from bot.features.agents.runs.plan_review.completion import is_about_to_change
 from bot.features.agents.runs.service.jobs.merge_tests import MergeTestJobs, build_test_job
 from bot.features.pulls.merging.testing.testers import describe_test_job, preview_merge_test

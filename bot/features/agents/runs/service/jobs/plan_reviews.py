@@ -7,10 +7,9 @@ from bot.api.caller import Caller
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId, ItemState
 from bot.features.agents.proposals.facts import SPLITS
-from bot.features.agents.runs.jobs.booking import PLAN_REVIEW_KIND
-from bot.features.agents.runs.limits import build_budget
+from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.runs.plan_review import completion, rules
-from bot.features.agents.runs.plan_review.facts import PlanReviewCalled, PlanReviewReported
+from bot.features.agents.runs.plan_review.facts import PLAN_REVIEW_KIND, PlanReviewCalled, PlanReviewReported
 from bot.features.agents.runs.service.jobs import plan_review_material as material
 from bot.features.agents.runs.service.jobs.kind import JobKind
 from bot.features.agents.runs.service.questions import get_item_language
@@ -23,7 +22,7 @@ from bot.record.plain import to_plain
 from bot.record.proof import ModelReview, ReviewFailure, clean_record
 from bot.record.snapshots import Actor
 from bot.runner_api.plan_reviews import PlanReviewJob
-from bot.state.feature_tables.accounts import ProfilePause, find_job_booking, get_profile_account
+from bot.state.feature_tables.accounts import find_job_booking, get_profile_account
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branch_inspections import is_head_unread
 from bot.state.feature_tables.consent import Consent
@@ -71,8 +70,8 @@ class PlanReviewJobs(JobKind[ModelReview]):
                 )
 
     async def build_input(self, caller: Caller, lease: Lease) -> PlanReviewJob | None:
-        pause = build_budget(caller.holder.agent, caller.state, caller.ports.now()).pause
-        if lease.item.repo not in caller.sees or pause == ProfilePause():
+        budget = build_budget(caller.holder.agent, caller.state, caller.ports.now())
+        if lease.item.repo not in caller.sees or budget.is_paused_by_person:
             return None
         if find_job_booking(lease.token, caller.state) is None:
             await self._begin_review(caller, lease)

@@ -4,8 +4,8 @@ from typing import Any
 
 from bot.api.caller import Caller
 from bot.basics.frozen import replace
-from bot.features.agents.runs.jobs.booking import JobStartCalled
-from bot.features.agents.runs.limits import build_budget
+from bot.features.agents.runs.bookings.facts import JobStartCalled
+from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.runs.service.jobs.kind import JobKind
 from bot.features.agents.runs.turn import TurnCause
 from bot.orchestrator.jobs.board import Lease

@@ -6,7 +6,7 @@ from functools import cache
 from bot.api.caller import Caller
 from bot.basics.frozen import replace
 from bot.basics.vocabulary import IssueId, Language
-from bot.features.agents.runs.limits import has_running_attempt
+from bot.features.agents.runs.bookings.limits import has_running_attempt
 from bot.features.agents.runs.service.jobs.kind import JobKind, build_view
 from bot.findings.finding import Finding
 from bot.findings.judged_commit import JudgedCommit

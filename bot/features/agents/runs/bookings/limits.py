@@ -6,6 +6,7 @@ money at once, since an agent may report its cost late or never. It gets its tim
 
 from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Instant, IssueId, ItemState, RepoId
+from bot.features.agents.runs.bookings.metering import assume_cost, compute_reservation
 from bot.features.agents.runs.turn import TurnCause
 from bot.record.clients import BASE_FAULTS
 from bot.state.feature_tables.accounts import (
@@ -59,6 +60,16 @@ class ProfileBudget:
         return pause if pause and pause.is_in_force(self.now) else None
 
     @property
+    def is_paused(self) -> bool:
+        """Whether no agent may start. After a fault that only one issue has shown, others may."""
+        return self.pause is not None and self.pause.only is None
+
+    @property
+    def is_paused_by_person(self) -> bool:
+        """Whether the agents that are running must stop too."""
+        return self.pause == ProfilePause()
+
+    @property
     def running_reviews(self) -> list[Booking]:
         """The jobs that this profile's agent does now, and its reviews for attempts of any profile."""
         reviews = [booking.review for booking in list_running_bookings(self.state)]
@@ -77,7 +88,7 @@ class ProfileBudget:
 
     def find_runner_obstacle(self, runner: str, item: IssueId | None = None) -> TurnCause | None:
         """Return why ``runner`` may start no attempt, or None. The mere push of ``item`` is beyond daily limits."""
-        if self.pause and self.pause.only is None:
+        if self.is_paused:
             return TurnCause.PAUSED
         if self.find_backoff(runner, None):
             return TurnCause.BACKOFF
@@ -88,7 +99,7 @@ class ProfileBudget:
 
     def find_job_obstacle(self) -> TurnCause | None:
         """Return why the agent may not start for a job that counts as an attempt, or None."""
-        if self.pause and self.pause.only is None:
+        if self.is_paused:
             return TurnCause.PAUSED
         return self.find_spent_daily_limit(is_job=True) if self.has_attempts_left_today else TurnCause.DAILY_ATTEMPTS
 
@@ -237,7 +248,7 @@ class ProfileBudget:
         if limit_name == "minutes":
             by_attempt, by_issue, by_reviews = booking.time, used.time, used.review_time
         else:
-            by_attempt, by_issue, by_reviews = _assume_cost(booking), used.cost, used.review_cost
+            by_attempt, by_issue, by_reviews = assume_cost(booking), used.cost, used.review_cost
         remainders = []
         if limit_name in author.limits:
             remainders.append(author.limits[limit_name] - by_issue - by_attempt)
@@ -286,23 +297,17 @@ class ProfileBudget:
             return None
         today = get_usage_today(self.account, self.now)
         for job in self.account.jobs:
-            today += job.use.reservation
+            today += compute_reservation(job.use)
         for booking in list_running_bookings(self.state):
             if own_booking is None or booking.token != own_booking.token:
-                today += self._compute_reservation(booking)
+                today += self._compute_attempt_reservation(booking)
         return daily_limit - (today.time if limit_name == "minutes" else today.cost)
 
-    def _compute_reservation(self, booking: AttemptBooking) -> Usage:
+    def _compute_attempt_reservation(self, booking: AttemptBooking) -> Usage:
         """Return what a running attempt of any profile, with its review, reserves of this profile's day."""
         review = booking.review
-        for_review = review.reservation if review and review.profile == self.profile else Usage()
-        if booking not in self.account.running:
-            return for_review
-        # The author rests during the review, which can so use what the attempt has reserved.
-        return Usage(
-            time=max(booking.most_time or 0, booking.time + for_review.time),
-            cost=max(booking.most_cost or 0, _assume_cost(booking) + for_review.cost),
-        )
+        for_review = compute_reservation(review) if review and review.profile == self.profile else Usage()
+        return compute_reservation(booking, for_review) if booking in self.account.running else for_review
 
     def _is_limit_reached(self, limit_name: str, used: int) -> bool:
         return limit_name in self.limits and used >= self.limits[limit_name]
@@ -317,11 +322,6 @@ class ProfileBudget:
             if (backoff.runner, backoff.repo) == (runner, repo) and backoff.is_in_force(self.now):
                 return backoff
         return None
-
-
-def _assume_cost(booking: AttemptBooking) -> int:
-    """Return what a running attempt has cost. An agent that reports nothing may have spent its allowance."""
-    return (booking.largest_allowance or 0) if booking.cost is None else booking.cost
 
 
 def build_budget(profile: str, state: State, now: Instant, declared: LimitSettings | None = None) -> ProfileBudget:

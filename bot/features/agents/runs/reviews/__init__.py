@@ -1,1 +1,0 @@
-"""Books the reviews of attempts, and has what they share with the reviews of plans."""
