@@ -3,7 +3,7 @@
 import asyncio
 import subprocess
 import time
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 from benchmarks import group_reply

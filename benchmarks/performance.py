@@ -11,7 +11,7 @@ from benchmarks import fold
 from benchmarks.harness.report import Rows
 from benchmarks.harness.size import Size
 from benchmarks.inputs import history
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import HOUR
 from bot.features.agents.claims.facts import ClaimEnded, End, ItemClaimed
 from bot.features.oversight.performance.report import WORK_METRICS, build_performance_report

@@ -7,7 +7,7 @@ both pauses.
 import asyncio
 import time
 from collections.abc import Callable
-from dataclasses import replace
+from copy import replace
 from functools import partial
 from types import SimpleNamespace
 

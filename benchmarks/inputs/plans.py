@@ -1,6 +1,7 @@
 """The plans that ``ecos run`` works through, in four repositories of the lab."""
 
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from benchmarks.servers.unpaced_bot import ENDLESS, UNPACED
 from bot.lab.audit.teamwork import ref_named

@@ -1,6 +1,6 @@
 """A state with items, plans and parts, built without a log, for rankings."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import (
     Index,

@@ -8,7 +8,7 @@ import asyncio
 import os
 import signal
 import sys
-from dataclasses import replace
+from copy import replace
 from itertools import count, cycle
 from time import perf_counter
 

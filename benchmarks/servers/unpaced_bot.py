@@ -3,7 +3,7 @@
 import asyncio
 import os
 import sys
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 import structlog

@@ -7,7 +7,7 @@ from abc import ABC, abstractmethod
 from typing import Literal, TypedDict
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Instant, IssueId, Permission, RepoId, TextId
 from bot.github.own.agent_mark import has_agent_mark
 from bot.record.snapshots import Actor
@@ -45,8 +45,7 @@ class AttributedTextRow(TypedDict):
     """The text, or null if the agent may not read it."""
 
 
-@dataclass(frozen=True, slots=True)
-class AttributedText:
+class AttributedText(Record):
     """A text for an agent, together with who wrote it and whether the agent may read it."""
 
     source: str | None

@@ -1,6 +1,7 @@
 """Identifies who calls an operation, and limits the state to what this caller may see."""
 
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from bot.api.arguments import ItemRow
 from bot.api.attributed_text import AttributedText, TextTrustChecker

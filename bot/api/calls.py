@@ -8,7 +8,7 @@ from bot.api.caller import build_caller
 from bot.api.masking import has_free_text, mask_incoming
 from bot.api.operation import CallerRight, HandlerParts, Operation
 from bot.basics.errors import Outage, UserMistake
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.group import OPTIONAL_CATCH_UP_SECONDS, append_with_retry
@@ -29,8 +29,7 @@ from bot.text.fingerprints import Fingerprint
 CLAIM_ENDED_TEXT = "the claim of your issue has ended, and with it this token: stop working"
 
 
-@dataclass(frozen=True, slots=True)
-class OperationRunner:
+class OperationRunner(Record):
     """Runs an operation for the holder of a token, and renews an agent's claims on the way."""
 
     parts: HandlerParts
@@ -80,8 +79,7 @@ class OperationRunner:
         return await self.parts.load_handler(operation)(caller, masked)
 
 
-@dataclass(frozen=True, slots=True)
-class Calls:
+class Calls(Record):
     """Writes calls into the log, and reads the decisions about them and their outcomes. Its coroutines raise Outage."""
 
     replica: Replica

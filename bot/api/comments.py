@@ -5,7 +5,7 @@ from collections.abc import Awaitable, Callable
 from bot.api.attributed_text import AttributedText, TextTrustChecker
 from bot.api.remarks import ThreadReader, has_words_for_thread, list_remarks, strip_remarks_for_others
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import CommentId, InstallationId, Instant, IssueId
 from bot.commands.parser import parse_commands
 from bot.github import changes
@@ -28,8 +28,7 @@ MAX_COMMENT_PAGES = 5
 """The most pages, of 100 comments each, that are fetched for one item."""
 
 
-@dataclass(frozen=True, slots=True)
-class ListedComment:
+class ListedComment(Record):
     """One comment as GitHub lists it."""
 
     item: IssueId
@@ -62,8 +61,7 @@ class ListedComment:
         return (text or "").strip() or None
 
 
-@dataclass(frozen=True, slots=True)
-class CommentThread:
+class CommentThread(Record):
     """The fetched comments of one item."""
 
     comments: tuple[ListedComment, ...]

@@ -16,7 +16,7 @@ from time import monotonic
 from uvicorn.protocols.http.httptools_impl import HttpToolsProtocol
 from uvicorn.server import ServerState
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.system.files import get_open_file_limit
 from bot.webhooks.client_limits import RETRY_AFTER_SECONDS, ClientQuota, get_client_address
 
@@ -27,8 +27,7 @@ These have their own limits, and do not use up the connections that webhooks nee
 """
 
 
-@dataclass(frozen=True, slots=True)
-class ConnectionLimits:
+class ConnectionLimits(Record):
     """The limits for the HTTP connections of one server."""
 
     connections: ClientQuota

@@ -16,7 +16,7 @@ from starlette.types import Receive, Scope, Send
 from bot.api.connection import STREAMING_SCOPE_KEY
 from bot.api.http import HEADERS_BY_STATUS, catch_up_with_group, run_while_connected
 from bot.basics.errors import Outage, UserMistake
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.config.values import quote_for_error
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.bus.port import MAX_BATCH_MESSAGES
@@ -38,8 +38,7 @@ _QUERY_PARAMETERS = ("after", "type", "repository", "format", "follow", "inbox")
 _HEADERS = ((b"content-type", b"text/event-stream"), (b"cache-control", b"no-store"), (b"x-accel-buffering", b"no"))
 
 
-@dataclass(frozen=True, slots=True)
-class _Subscription:
+class _Subscription(Record):
     """One client's parsed request for events."""
 
     request: Request

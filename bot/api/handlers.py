@@ -9,7 +9,7 @@ from bot.api import arguments as types
 from bot.api.arguments import ActResult, JobId, JsonObject, NameArguments, TokenRow
 from bot.api.caller import Caller
 from bot.basics.errors import BrokenInvariant, Outage, UserMistake
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import InstallationId, IssueId, RepoId, TextId
 from bot.github.registration import fetch_raw_answer, is_allowed_path
 from bot.messaging.bus.queue import JobRow
@@ -71,8 +71,7 @@ async def report_item_status(caller: Caller, params: types.StatusArguments) -> t
     }
 
 
-@dataclass(frozen=True, slots=True)
-class MessagingHandlers:
+class MessagingHandlers(Record):
     """Handles the operations on tokens, and those on the jobs of workers."""
 
     messaging: MessagingService
@@ -150,8 +149,7 @@ def _check_queue_access(grant: ApiTokenGrant, queue: str) -> None:
         raise UserMistake(f"this token is for {' and '.join(grant.queues)} only")
 
 
-@dataclass(frozen=True, slots=True)
-class OperatorHandlers:
+class OperatorHandlers(Record):
     """Handles the requests that the operator's terminal sends to ``/operator``."""
 
     replica: Replica

@@ -4,19 +4,18 @@ These routes never change anything, and never name an issue.
 """
 
 from collections.abc import Callable, Mapping
-from dataclasses import asdict
 
+from msgspec.structs import asdict
 from prometheus_client import CONTENT_TYPE_LATEST, CollectorRegistry, generate_latest
 from starlette.requests import Request
 from starlette.responses import JSONResponse, PlainTextResponse, Response
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.log.port import ConsensusLog, ReplicaRole
 from bot.system.supervisor import TaskSupervisor
 
 
-@dataclass(frozen=True, slots=True)
-class Check:
+class Check(Record):
     """Whether one part of the bot is healthy."""
 
     ok: bool
@@ -24,8 +23,7 @@ class Check:
     """A sentence about the part's state, without secrets."""
 
 
-@dataclass(frozen=True, slots=True)
-class HealthEndpoints:
+class HealthEndpoints(Record):
     """Answers the requests for liveness, readiness and metrics."""
 
     checks: Mapping[str, Callable[[], Check]]

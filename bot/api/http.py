@@ -5,13 +5,13 @@ from collections.abc import Callable, Coroutine, Iterator
 from contextlib import contextmanager
 from typing import Any
 
+from msgspec import Struct
 from starlette.requests import Request
 from starlette.types import Message, Receive, Scope
 
 from bot.api.arguments import get_wait_seconds
 from bot.api.connection import STREAMING_SCOPE_KEY
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass
 from bot.messaging.group import ReplicaGroup
 from bot.record.clients import ApiTokenGrant
 from bot.webhooks.request_body import BodyRefused, Disconnected
@@ -22,8 +22,7 @@ HEADERS_BY_STATUS = {401: {"www-authenticate": "Bearer"}, 429: {"retry-after": "
 """The headers that go with a status."""
 
 
-@dataclass(slots=True)
-class RequestBody:
+class RequestBody(Struct):
     """Wraps ASGI's ``receive``, and remembers whether more of the request's body is to come."""
 
     receive: Receive

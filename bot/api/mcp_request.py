@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from bot.api.arguments import JsonObject
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.config.values import quote_for_error
 from bot.messaging.jsonrpc import INVALID_PARAMS, INVALID_REQUEST, PARSE_ERROR
 
@@ -28,8 +28,7 @@ class ProtocolError(Exception):
         self.error = {"code": code, "message": message} | ({"data": data} if data else {})
 
 
-@dataclass(frozen=True, slots=True)
-class McpRequest:
+class McpRequest(Record):
     """One parsed request or notification of MCP."""
 
     id: str | int | None

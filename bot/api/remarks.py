@@ -6,7 +6,7 @@ has made none stays in the comment, but only for the agent that it names.
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId
 from bot.commands.parser import ParsedLine, parse_commands
 from bot.commands.remarks import Remark
@@ -23,8 +23,7 @@ from bot.text.hidden_text import strip_hidden_text
 from bot.text.thanks import is_only_thanks
 
 
-@dataclass(frozen=True, slots=True)
-class ThreadReader:
+class ThreadReader(Record):
     """The agent of ``issue``, for which a thread is read."""
 
     issue: IssueId

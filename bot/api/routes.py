@@ -13,7 +13,7 @@ from bot.api.operation import Operation
 from bot.api.operator import OperatorEndpoint
 from bot.api.rpc.server import OperationRunner, RpcEndpoint
 from bot.api.rpc.version_guard import VersionGuard
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.messaging.service import MessagingService
 from bot.webhooks.endpoint import WebhookEndpoint
 
@@ -58,8 +58,7 @@ def build_messaging_routes(
     ], end_waiting_requests
 
 
-@dataclass(frozen=True, slots=True)
-class WebhookRouter:
+class WebhookRouter(Record):
     """An ASGI app that sends ``/webhooks`` directly to ``endpoint``, and all other requests to ``rest``.
 
     A general router in front of the webhooks would cost a third of the speed.

@@ -6,12 +6,13 @@
 import os
 import sys
 from collections.abc import Callable
-from dataclasses import replace
+from copy import replace
 from functools import partial
 from pathlib import Path
 from socket import socket
 
 import apsw
+from msgspec import field
 from prometheus_client import CollectorRegistry
 from starlette.applications import Starlette
 from starlette.routing import Route, WebSocketRoute
@@ -28,7 +29,7 @@ from bot.api.routes import WebhookRouter, build_messaging_routes, build_operator
 from bot.api.rpc.version_guard import VersionGuard
 from bot.app.operations import MESSAGING_OPERATIONS, OPERATIONS, OPERATOR_OPERATIONS, TOOLS
 from bot.basics.errors import Misconfigured
-from bot.basics.frozen import dataclass, field
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant
 from bot.cluster.group import policy
 from bot.cluster.group.ownership import require_standalone_ledger
@@ -111,8 +112,7 @@ type _LazyPbftTimeouts = PbftTimeouts
 """A dataclass evaluates the types of its fields, which would load PBFT. An alias is evaluated late."""
 
 
-@dataclass(frozen=True, slots=True)
-class ReplicaTimeouts:
+class ReplicaTimeouts(Record):
     """The time limits and rates of a replica.
 
     The defaults suit GitHub. A demo needs others, since it shares a faster clock with its sandbox.
@@ -138,8 +138,7 @@ def open_ledger(path: Path, vfs: str | None = None) -> Ledger:
     return Ledger(path, DEDUPLICATED_KINDS, vfs, erases=codec.list_erased_texts)
 
 
-@dataclass(frozen=True, slots=True)
-class ReplicaAdapters:
+class ReplicaAdapters(Record):
     """The parts of a replica that tests can replace: the clock, the ledger, and wrappers around the log and GitHub."""
 
     now: Callable[[], Instant] = wall_clock
@@ -163,8 +162,7 @@ class ReplicaAdapters:
         return CheckedClock(self.now, self.steady, lambda: ledger.get_head().recorded_at)
 
 
-@dataclass(frozen=True, slots=True)
-class OpenedResources:
+class OpenedResources(Record):
     """The ledger, the bus and the clock, which are created before the other parts of a replica."""
 
     ledger: Ledger

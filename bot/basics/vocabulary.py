@@ -6,7 +6,7 @@ This file contains types only: no parsing of texts, no rules, no IO.
 from enum import Enum, StrEnum
 from typing import NewType
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 
 RepoId = NewType("RepoId", int)
 UserId = NewType("UserId", int)
@@ -42,16 +42,14 @@ FactId = NewType("FactId", str)
 StateHash = NewType("StateHash", str)
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class IssueId:
+class IssueId(Record, order=True):
     """Identifies an issue or a pull request. The two share one numbering within a repository."""
 
     repo: RepoId
     number: int
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class RepoName:
+class RepoName(Record, order=True):
     """A repository's ``owner/name`` as it was written. Compare names with :meth:`casefold`, because GitHub
     ignores case.
     """
@@ -66,8 +64,7 @@ class RepoName:
         return RepoName(self.owner.casefold(), self.name.casefold())
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class IssueRef:
+class IssueRef(Record, order=True):
     """A reference ``owner/name#number``, as people write it. It is valid only until the repository is renamed."""
 
     repo: RepoName

@@ -7,12 +7,13 @@ only lists the slots that the command has.
 import re
 import unicodedata
 from collections.abc import Container, Iterable, Mapping, Sequence
-from dataclasses import replace
+from copy import replace
 from datetime import date
 from difflib import get_close_matches
 from enum import Enum
 
-from bot.basics.frozen import dataclass, field
+from msgspec import Struct, field
+
 from bot.basics.vocabulary import DraftId, Duration
 from bot.commands.command import CommandMistake, CommandText
 from bot.commands.times import parse_duration
@@ -87,8 +88,7 @@ _DRAFT_ID_PATTERN = compile_lazily(r"[0-9a-f]{8}", re.ASCII)
 _TRACE_ID_PATTERN = compile_lazily(r"[\w.:-]{1,100}", re.ASCII)
 
 
-@dataclass(slots=True)
-class ParsedArguments:
+class ParsedArguments(Struct):
     """The parsed arguments of one command, with a field for each slot. A slot that is not filled is None."""
 
     target: ItemMention | None = None
@@ -152,8 +152,7 @@ def match_relation(words: Sequence[CommandWord], grammar: GrammarSettings) -> tu
     return None
 
 
-@dataclass(slots=True)
-class ArgumentParser:
+class ArgumentParser(Struct):
     """Parses the words after a command's name into its arguments, in one pass."""
 
     command: str

@@ -2,15 +2,13 @@
 
 import dataclasses
 from collections.abc import Iterator
-from dataclasses import fields
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record, get_field_values
 from bot.record.message import MistakeKind
 from bot.text.mentions import ItemMention
 
 
-@dataclass(frozen=True, slots=True)
-class Command:
+class Command(Record):
     """The base class of all commands to the bot. Each subclass is described by a spec in the catalogue."""
 
 
@@ -27,37 +25,31 @@ class CommandText:
     end: int = dataclasses.field(compare=False)
 
 
-@dataclass(frozen=True, slots=True)
 class Help(Command):
     topic: str | None = None
     """The name of the command to explain, or None for the list of commands."""
 
 
-@dataclass(frozen=True, slots=True)
 class StatusCommand(Command):
     target: ItemMention | None = None
     """The item to show, or None for the item on which the command is written."""
 
 
-@dataclass(frozen=True, slots=True)
 class Graph(Command):
     target: ItemMention | None = None
     """The item to show, or None for the item on which the command is written."""
 
 
-@dataclass(frozen=True, slots=True)
 class Why(Command):
     subject: ItemMention | str | None = None
     """An item, the id of a delivery or action, or None for the item on which the command is written."""
 
 
-@dataclass(frozen=True, slots=True)
 class Doctor(Command):
     """The command that asks what is wrong with the set-up of ecos here."""
 
 
-@dataclass(frozen=True, slots=True)
-class CommandMistake:
+class CommandMistake(Record):
     """A line to the bot that is not a valid command. ``source[start:end]`` are the words that are wrong."""
 
     kind: MistakeKind
@@ -80,6 +72,5 @@ def has_free_text(command: Command | CommandMistake) -> bool:
 
 
 def _list_arguments(command: Command | CommandMistake) -> Iterator[object]:
-    for command_field in fields(command):
-        value = getattr(command, command_field.name)
+    for value in get_field_values(command).values():
         yield from value if isinstance(value, tuple) else (value,)

@@ -5,7 +5,7 @@ from collections.abc import Callable
 from enum import Enum
 from inspect import getfile
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Language, Permission
 from bot.commands.arguments import ArgumentParser, ArgumentSlot, ParsedArguments
 from bot.commands.canonical import CanonicalWords
@@ -43,8 +43,7 @@ class CommandGroup(Enum):
 _CAMEL_CASE_BOUNDARY = re.compile(r"(?<=[a-z])(?=[A-Z])")
 
 
-@dataclass(frozen=True, slots=True)
-class CommandSpec[AnyCommand: Command]:
+class CommandSpec[AnyCommand: Command](Record):
     """Describes the syntax, permission and help of one command. What the command does is in its ``CommandHandler``.
 
     Its help line is the text ``help_<name>`` in the templates beside the command's class.

@@ -4,7 +4,7 @@ Any word that is shaped like an item belongs to a list, so that a wrong one gets
 """
 
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
+from copy import replace
 from itertools import chain, product
 from math import prod
 

@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 from typing import Any, cast
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.commands.arguments import ArgumentParser, CommandSyntaxError, match_command_name, match_relation
 from bot.commands.catalogue import (
     find_command_spec,
@@ -68,8 +68,7 @@ LineCommands = tuple[Command | CommandMistake, ...]
 """What one line means: one command or mistake, or one for each item of its list."""
 
 
-@dataclass(frozen=True, slots=True)
-class ParsedLine:
+class ParsedLine(Record):
     """A command or mistake that was parsed from the line ``source[start:end]``. A list of items gives several."""
 
     command: Command | CommandMistake

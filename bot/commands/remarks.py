@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping, Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.commands.command import CommandText
 from bot.text.mentions import ItemMention
 
@@ -12,8 +12,7 @@ RemarkOpening = tuple[ItemMention | None, CommandText | None]
 """The item that a remark's command names, and the words in the command's own line."""
 
 
-@dataclass(frozen=True, slots=True)
-class Remark:
+class Remark(Record):
     """The passage ``source[start:end]`` of a comment, which has a command and all words that belong to it."""
 
     target: ItemMention | None

@@ -6,9 +6,9 @@ not a word, and a Markdown link counts as one word, which is its address.
 
 import re
 from collections.abc import Sequence
-from dataclasses import replace
+from copy import replace
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.searches import QUOTED_VALUE
 
@@ -30,8 +30,7 @@ _CLOSING_POLITENESS_PATTERN = compile_lazily(
 )
 
 
-@dataclass(frozen=True, slots=True)
-class CommandWord:
+class CommandWord(Record):
     """One word of a command line, which is written at ``source[start:end]``."""
 
     text: str
@@ -43,8 +42,7 @@ class CommandWord:
     """The punctuation after the word, if that is not part of the word."""
 
 
-@dataclass(frozen=True, slots=True)
-class UnclosedQuote:
+class UnclosedQuote(Record):
     """A quote that is opened at ``start`` and never closed."""
 
     start: int

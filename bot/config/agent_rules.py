@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.config.document import Entry
 from bot.config.file_keys import ConfigFileReader, require_known_key
 from bot.config.key_table import MAX_LABEL_LENGTH, MAX_RELEASES_LIMIT, RULE_KEYS

@@ -7,14 +7,13 @@ import re
 from pathlib import Path
 
 from bot.basics.errors import Misconfigured
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Index, ReplicaId
 from bot.config.document import Entry, read_document
 from bot.config.values import quote_for_error, validate_http_url
 
 
-@dataclass(frozen=True, slots=True)
-class EtcdAddress:
+class EtcdAddress(Record):
     """The settings with which a group connects to its etcd cluster."""
 
     endpoints: tuple[str, ...]
@@ -39,8 +38,7 @@ _HOST_AND_PORT = re.compile(r"(?:\[([0-9a-fA-F:.]+)\]|((?:[\w-]{1,63}\.)*[\w-]{1
 _ORIGINAL_FILE_ADVICE = "use a member's file as `ecos group init` or `ecos group add` wrote it"
 
 
-@dataclass(frozen=True, slots=True)
-class GroupFile:
+class GroupFile(Record):
     """The contents of the configuration file of one member of a group that does not use PBFT."""
 
     group: str

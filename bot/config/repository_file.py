@@ -4,7 +4,7 @@
 
 from collections.abc import Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import RepoName
 from bot.config.document import ConfigMistake, Entry, parse_document
 from bot.config.file_keys import NO_REPOSITORY, ConfigFileReader
@@ -21,8 +21,7 @@ MAX_MISTAKE_LINES = 20
 """The largest number of lines with mistakes that are remembered for one file."""
 
 
-@dataclass(frozen=True, slots=True)
-class ParsedConfigFile:
+class ParsedConfigFile(Record):
     """The result of parsing a configuration file: its settings, mistakes and warnings."""
 
     settings: ConfigFileSettings = ConfigFileSettings()

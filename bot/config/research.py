@@ -4,7 +4,7 @@ import re
 from collections.abc import Mapping
 
 from bot.basics.errors import Misconfigured
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.config.values import parse_yes_or_no, validate_http_url
 
 ARXIV_API = "https://export.arxiv.org/api/query"
@@ -13,8 +13,7 @@ STAND_INS_PATH = "/_stand-ins"
 """The path under which the sandbox serves its simulated arXiv and Crossref."""
 
 
-@dataclass(frozen=True, slots=True)
-class ResearchSettings:
+class ResearchSettings(Record):
     """The addresses of arXiv and Crossref, and how `ecos research` may use them."""
 
     arxiv: str

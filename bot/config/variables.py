@@ -4,7 +4,7 @@ import re
 from collections.abc import Mapping
 from pathlib import Path
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.config.messaging import QUEUES
 from bot.config.research import ARXIV_API, CROSSREF_API
 from bot.text.github_tokens import TOKEN_START
@@ -33,8 +33,7 @@ CREDENTIAL_NAME = re.compile(
 _GITHUB_TOKEN_PATTERN = re.compile(TOKEN_START)
 
 
-@dataclass(frozen=True, slots=True)
-class EnvironmentVariable:
+class EnvironmentVariable(Record):
     """An environment variable that ecos reads. Each is one row of the table in docs/reference/configuration.md."""
 
     name: str

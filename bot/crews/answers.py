@@ -5,7 +5,8 @@ sentences may still contain anything: :mod:`bot.crews.sentences` checks them bef
 """
 
 from collections.abc import Iterable
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from enum import StrEnum
 from textwrap import shorten
 

@@ -6,7 +6,8 @@ treat them as data.
 
 import re
 from collections.abc import Iterable
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from enum import StrEnum
 from typing import NamedTuple
 

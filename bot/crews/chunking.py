@@ -5,7 +5,7 @@ does not fit gets only the facts of the pairs that it is about.
 """
 
 from collections.abc import Callable, Iterable, Sequence
-from dataclasses import replace
+from copy import replace
 from itertools import chain
 
 from bot.basics.vocabulary import FactId

@@ -1,7 +1,7 @@
 """Lets a coding agent take the place of a crew's process, with the crew's own tasks and the same checks of answers."""
 
 from collections.abc import Awaitable, Callable, Mapping
-from dataclasses import replace
+from copy import replace
 from typing import Any, cast
 
 from bot.crews.crew_run import CrewRunFailed, take_due_steps

@@ -5,7 +5,8 @@ summary, an update or suggestions.
 """
 
 from collections.abc import Collection, Sequence
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from bot.basics.vocabulary import FactId
 from bot.crews.answers import Matching, Part, normalize_answer, parse_matched_pairs, parse_reviewed_pairs

@@ -1,7 +1,8 @@
 """Compares a plan with its work, given a brief and the pairs that were found in it. All functions are pure."""
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from enum import StrEnum
 
 from bot.basics.vocabulary import FactId, ItemState, Relation

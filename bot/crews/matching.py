@@ -3,7 +3,7 @@
 import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import replace
+from copy import replace
 from itertools import chain, islice
 
 from bot.basics.vocabulary import FactId, ItemState

@@ -8,7 +8,8 @@ and has then answered.
 import json
 import re
 from collections.abc import Awaitable, Callable, Mapping, Sequence
-from dataclasses import dataclass, field, fields, replace
+from copy import replace
+from dataclasses import dataclass, field, fields
 from pathlib import Path
 from typing import Any
 

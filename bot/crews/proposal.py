@@ -4,7 +4,8 @@ The crew's input is a :class:`bot.crews.brief.Brief`. A model wrote every text o
 contain anything until it is verified.
 """
 
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from enum import StrEnum
 
 from bot.basics.vocabulary import FactId, IssueId

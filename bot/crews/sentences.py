@@ -6,7 +6,7 @@ model was not given: that item is invented, or hidden from the draft's readers.
 
 import re
 from collections.abc import Iterator
-from dataclasses import replace
+from copy import replace
 
 from bot.crews.answers import MAX_SUMMARY_LENGTH, build_matches, fit_match_to_item
 from bot.crews.brief import FACT_ID_PATTERN, UNSAID, Brief, Explanation, PlanWorkPair, drop_unpaired_finds

@@ -7,7 +7,7 @@ and one line says why. The crew's process gets no secret except the model's key,
 import asyncio
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from dataclasses import replace
+from copy import replace
 from functools import partial
 
 from bot.crews.crew_run import CrewRunFailed, take_due_steps

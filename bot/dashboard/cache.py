@@ -7,7 +7,8 @@ minute. No result is used after one of its texts was erased, or one of its items
 import asyncio
 from collections import defaultdict
 from collections.abc import Callable, Hashable
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from functools import partial
 from time import monotonic, thread_time
 from typing import cast

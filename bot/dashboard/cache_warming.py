@@ -1,7 +1,7 @@
 """Prepares pages before anybody asks: the review, and in a very large installation Home, the search and "as of"."""
 
 import asyncio
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import Language
 from bot.config.dashboard import AnonymousAccess, DashboardSettings

@@ -2,7 +2,8 @@
 
 import re
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import asdict, dataclass, fields, replace
+from copy import replace
+from dataclasses import asdict, dataclass, fields
 from typing import TypedDict
 
 from bot.basics.errors import UserMistake

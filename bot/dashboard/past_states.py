@@ -6,7 +6,7 @@ event loop.
 
 import asyncio
 import sys
-from dataclasses import replace
+from copy import replace
 from functools import partial
 from pathlib import Path
 

@@ -1,7 +1,7 @@
 """Describes the work of one master issue as data for pages. It counts the work as the roll-up does."""
 
 from collections.abc import Container, Mapping, Sequence
-from dataclasses import replace
+from copy import replace
 from functools import cached_property
 from itertools import chain
 

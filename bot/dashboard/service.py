@@ -5,7 +5,7 @@ import hmac
 import os
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
-from dataclasses import replace
+from copy import replace
 from socket import socket
 
 from bot.api.connection import ConnectionLimits, build_default_limits

@@ -1,7 +1,8 @@
 """Describes the signals of the awareness rules, and the drafts that wait for approval, as data for ``signals.html``."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from bot.basics.vocabulary import DraftId, IssueId
 from bot.dashboard.page import Viewer, format_iso_time

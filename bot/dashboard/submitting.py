@@ -1,7 +1,7 @@
 """What the handlers of forms share: they check the viewer's role, submit to the bot, and read its refusals."""
 
 from collections.abc import Sequence
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.errors import Outage, UserMistake
 from bot.basics.vocabulary import IssueId, Permission

@@ -2,7 +2,7 @@
 
 import asyncio
 import re
-from dataclasses import replace
+from copy import replace
 from functools import partial
 from typing import Any, NamedTuple
 from urllib.parse import parse_qsl, quote, urlencode, urlsplit

@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Language
 from bot.findings.judged_commit import JudgedCommit
 from bot.findings.of_commits import list_test_findings, needs_no_tests
@@ -10,8 +10,7 @@ from bot.findings.wording import SHORT_COMMIT_CHARS, TEXTS
 from bot.record.proof import MAX_COMMAND_CHARS
 
 
-@dataclass(frozen=True, slots=True)
-class CommandResults:
+class CommandResults(Record):
     """A sentence of ecos, and the commands that it introduces."""
 
     words: str

@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId, IssueId, RepoId
 from bot.findings.judged_commit import JudgedCommit
 from bot.findings.kinds import FindingKind, Verdict
@@ -22,8 +22,7 @@ class HeadTestOutlook(StrEnum):
     UNTRUSTED = "untrusted"
 
 
-@dataclass(frozen=True, slots=True)
-class Finding:
+class Finding(Record):
     """One thing that a person should know about work. Its ``kind`` says what happened, and how much that weighs."""
 
     kind: FindingKind

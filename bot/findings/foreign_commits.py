@@ -6,7 +6,7 @@ A commit is *foreign* if no runner pushed it.
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from hashlib import sha256
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
 from bot.findings.finding import Finding, HeadTestOutlook
 from bot.findings.judged_commit import JudgedCommit

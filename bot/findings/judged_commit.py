@@ -1,11 +1,10 @@
 """Defines what the findings about a runner's commit are made from. The bot sends it to runners too."""
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.record.proof import BaseComparison, CommitProof, EarlierTestsCheck, FileCheck, ModelReview
 
 
-@dataclass(frozen=True, slots=True)
-class JudgedCommit:
+class JudgedCommit(Record):
     """What a verdict needs to know about one commit that a runner pushed for the issue numbered ``issue``."""
 
     issue: int

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.findings.finding import Finding
 from bot.findings.judged_commit import JudgedCommit
 from bot.findings.kinds import FindingKind

@@ -2,7 +2,7 @@
 
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 
 
 class ModelStatement(StrEnum):
@@ -16,8 +16,7 @@ class ModelStatement(StrEnum):
     AGENT_REPLY = "agent-reply"
 
 
-@dataclass(frozen=True, slots=True)
-class Remark:
+class Remark(Record):
     """A sentence of ecos, and the foreign text that it introduces."""
 
     words: str

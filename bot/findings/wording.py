@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Language
 from bot.findings.finding import Finding, decide_verdict
 from bot.findings.judged_commit import JudgedCommit
@@ -34,8 +34,7 @@ _KINDS_WITH_FILES = (FindingKind.EARLIER_TESTS_FAIL, FindingKind.FEWER_TESTS, Fi
 _KINDS_WITHOUT_WORKING_COMMAND = (FindingKind.NO_TEST_COMMAND, FindingKind.HAD_NO_TEST, FindingKind.UNCHECKED_COMMANDS)
 
 
-@dataclass(frozen=True, slots=True)
-class WordedFinding:
+class WordedFinding(Record):
     """A finding in words. The names of the fields are keys of the review's JSON."""
 
     cause: FindingKind
@@ -45,8 +44,7 @@ class WordedFinding:
     details: tuple[Remark, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
-class WordedVerdict:
+class WordedVerdict(Record):
     result: Verdict
     words: str
     reasons: tuple[WordedFinding, ...]

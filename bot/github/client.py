@@ -11,8 +11,9 @@ from types import TracebackType
 from typing import Self, TypeGuard
 
 import httpx2
+from msgspec import Struct
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.github.app_auth import (
     ANONYMOUS,
     AppAuth,
@@ -54,8 +55,7 @@ class Vetoed(Exception):
     """Raised when a call's veto stops it while it is being sent, so that GitHub gets no complete request."""
 
 
-@dataclass(slots=True)
-class _SendProgress:
+class _SendProgress(Struct):
     """The timeout of one call, which a large answer extends, and whether the request was sent before it expired."""
 
     timeout: asyncio.Timeout
@@ -73,8 +73,7 @@ class _SendProgress:
             yield
 
 
-@dataclass(frozen=True, slots=True)
-class _RawResponse:
+class _RawResponse(Record):
     status: int
     headers: Mapping[str, str]
     content: bytes | None

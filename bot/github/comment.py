@@ -3,7 +3,7 @@
 Like :mod:`bot.github.reader`, this module sends nothing.
 """
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import InstallationId, Instant, RepoName
 from bot.github.objects import Comment, GitHubShape, to_instant
 from bot.github.port import Call, Outcome
@@ -47,8 +47,7 @@ def read_comment_body(outcome: Outcome) -> str | None:
 # https://docs.github.com/rest/issues/comments#get-an-issue-comment
 
 
-@dataclass(frozen=True, slots=True)
-class CurrentComment:
+class CurrentComment(Record):
     """A comment as GitHub shows it now."""
 
     body: str

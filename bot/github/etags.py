@@ -12,15 +12,14 @@ import re
 from collections.abc import Hashable, Mapping
 
 from bot.basics.bounded_cache import BoundedCache
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.github.http import decode_json
 from bot.github.port import NOT_MODIFIED_HEADER, Call, GitHubAnswer
 
 _EMPTY_LIST = re.compile(rb'\[\]|\{"total_count":0,"\w+":\[\]\}')
 
 
-@dataclass(frozen=True, slots=True)
-class CachedResponse:
+class CachedResponse(Record):
     etag: str
     headers: Mapping[str, str]
     content: bytes

@@ -4,10 +4,10 @@ its jobs.
 
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import InstallationId, IssueRef
 from bot.github import reader
 from bot.github.changes import ListEndpoint, Review, build_pull_call
@@ -66,8 +66,7 @@ class _ReviewThread(GitHubShape, rename="camel"):
     comments: _CommentNodes
 
 
-@dataclass(frozen=True, slots=True)
-class FeedbackReader:
+class FeedbackReader(Record):
     """Fetches the reviews, comments and job logs of one pull request.
 
     No public method raises Outage. What cannot be fetched is recorded in ``missing``.

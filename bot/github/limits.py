@@ -7,11 +7,11 @@ https://docs.github.com/rest/using-the-rest-api/rate-limits-for-the-rest-api
 https://docs.github.com/rest/using-the-rest-api/best-practices-for-using-the-rest-api
 """
 
-from dataclasses import replace
+from copy import replace
 from datetime import UTC, datetime
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import DAY, HOUR, Duration, Instant
 from bot.github.error_message import extract_error_message
 from bot.github.port import GitHubAnswer
@@ -32,8 +32,7 @@ class LimitScope(StrEnum):
     """Only new content, such as issues, pull requests and comments. Reads go on."""
 
 
-@dataclass(frozen=True, slots=True)
-class RateLimits:
+class RateLimits(Record):
     """The rate limits of one installation. Each count applies to a sliding window of length ``minute`` or
     ``hour``, in milliseconds.
     """

@@ -6,10 +6,10 @@ Like :mod:`bot.github.reader`, this module sends nothing by itself and never sal
 """
 
 from collections.abc import Awaitable, Callable, Iterable
-from dataclasses import replace
+from copy import replace
 from datetime import UTC, datetime
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId, InstallationId, Instant, IssueRef, ItemKind, RepoName
 from bot.github import reader
 from bot.github.objects import (
@@ -34,8 +34,7 @@ _OLDEST_FIRST = (("sort", "created"), ("direction", "asc"), *_PAGE_SIZE_QUERY)
 """The query that puts new entries last, so that they push no entry to another page."""
 
 
-@dataclass(frozen=True, slots=True)
-class FetchedComment:
+class FetchedComment(Record):
     """A comment or review comment of the item ``number``, as read from GitHub. An empty body is None."""
 
     id: CommentId
@@ -46,8 +45,7 @@ class FetchedComment:
     updated_at: Instant
 
 
-@dataclass(frozen=True, slots=True)
-class FetchedPullHead:
+class FetchedPullHead(Record):
     """The newest commit and the branches of the pull request ``number``."""
 
     number: int

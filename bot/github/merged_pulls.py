@@ -5,7 +5,7 @@ https://docs.github.com/graphql/reference/objects#pullrequest
 
 from collections.abc import Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import RepoName
 from bot.github.objects import GitHubShape, build_unexpected_answer_error, parse_shape
 from bot.github.port import GRAPHQL_PATH, Call, Outcome
@@ -24,8 +24,7 @@ _FRAGMENT = """fragment history on Repository {
 }"""
 
 
-@dataclass(frozen=True, slots=True)
-class MergedPull:
+class MergedPull(Record):
     """Where a pull request was merged, and how."""
 
     base: str
@@ -36,8 +35,7 @@ class MergedPull:
     is_base_deleted: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class MergeHistory:
+class MergeHistory(Record):
     """The latest merged pull requests of a repository, the newest first."""
 
     default_branch: str

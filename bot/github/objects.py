@@ -12,7 +12,7 @@ from typing import Annotated
 import msgspec
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId, ItemKind, ItemState, RepoId, RepoName, TextId, UserId, Visibility
 from bot.github.watch import report_unreadable
 from bot.record.comment import MAX_COMMENT_NUMBER
@@ -157,8 +157,7 @@ def resolve_visibility(visibility_name: str | None, private: bool | None) -> Vis
     return Visibility.INTERNAL if visibility_name == "internal" else Visibility.PRIVATE
 
 
-@dataclass(frozen=True, slots=True)
-class FetchedItem:
+class FetchedItem(Record):
     """An issue or pull request as read from GitHub, with what people wrote and without sections by ecos.
 
     An empty body is None. ``repository`` and ``number`` are the item's current place.

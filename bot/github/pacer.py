@@ -9,7 +9,9 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from operator import itemgetter
 
-from bot.basics.frozen import dataclass
+from msgspec import Struct
+
+from bot.basics.record import Record
 from bot.basics.vocabulary import Duration, InstallationId, Instant
 from bot.github.limits import (
     LimitScope,
@@ -64,8 +66,7 @@ def get_point_cost(call: Call) -> int:
     return WRITE_POINTS if call.is_write else READ_POINTS
 
 
-@dataclass(slots=True)
-class _InstallationUsage:
+class _InstallationUsage(Struct):
     """What is known about one installation's use of its rate limits."""
 
     points: SlidingWindow
@@ -90,8 +91,7 @@ class _InstallationUsage:
         return min(self.request_pause.compute_speed(now), self.content_pause.compute_speed(now))
 
 
-@dataclass(frozen=True, slots=True)
-class RateLimitAllowance:
+class RateLimitAllowance(Record):
     """How much of one rate limit an installation has: ``left`` out of ``most``."""
 
     installation: InstallationId

@@ -6,13 +6,13 @@ means that nobody can tell at present. This module sends nothing and never salts
 returned as people wrote them, without sections by ecos.
 """
 
-import dataclasses
 import re
 from collections.abc import Container
+from copy import replace
 from urllib.parse import parse_qsl, quote, urlsplit
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record
 from bot.basics.vocabulary import (
     PERMISSIONS_BY_ROLE_NAME,
     InstallationId,
@@ -98,8 +98,7 @@ class _RepositoryPage(GitHubShape):
     repositories: list[GitHubRepository]
 
 
-@dataclass(frozen=True, slots=True)
-class FetchedInstallation:
+class FetchedInstallation(Record):
     """An installation of the App as read from GitHub."""
 
     id: InstallationId
@@ -306,7 +305,7 @@ def build_next_page_call(call: Call, outcome: Outcome) -> Call | None:
     if next_link is None:
         return None
     query = tuple(parse_qsl(urlsplit(next_link[1]).query))
-    return dataclasses.replace(call, query=query)
+    return replace(call, query=query)
 
 
 def require_answer(outcome: Outcome, subject: str) -> GitHubAnswer:

@@ -6,7 +6,7 @@ https://docs.github.com/rest/reactions/reactions#list-reactions-for-an-issue-com
 
 from datetime import datetime
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId, InstallationId, Instant, RepoName
 from bot.github.objects import GHOST, GitHubAccount, ObjectWithId, to_actor, to_instant
 from bot.github.port import Call, Outcome
@@ -24,8 +24,7 @@ class GitHubReaction(ObjectWithId):
     user: GitHubAccount | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class ThumbReaction:
+class ThumbReaction(Record):
     """A thumbs-up or thumbs-down reaction."""
 
     id: int

@@ -8,7 +8,7 @@ the repositories in which the user may write. ecos has a made-up account, :data:
 import re
 from collections.abc import Callable, Collection
 from contextlib import suppress
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 from bot.basics.errors import Outage

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Protocol
 
 from bot.basics.errors import BrokenInvariant
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId, Index, Instant, IssueId, ReplicaId, StateHash, Term, TextId
 from bot.record.entry import CommittedEntry, Entry, EntryRow
 from bot.record.text import Place, Text
@@ -36,8 +36,7 @@ def find_no_erased_texts(_: Entry) -> tuple[TextId, ...]:
     return ()
 
 
-@dataclass(frozen=True, slots=True)
-class LogSlot:
+class LogSlot(Record):
     """A log entry that has been appended, but may not be committed yet."""
 
     index: Index
@@ -52,8 +51,7 @@ class LogSlot:
     """What the consensus engine needs to know about the entry after a restart. It is opaque here."""
 
 
-@dataclass(frozen=True, slots=True)
-class Vote:
+class Vote(Record):
     """The persistent consensus state of this replica: what it has promised its peers."""
 
     term: Term = NO_TERM
@@ -68,8 +66,7 @@ class Vote:
     """What the consensus engine needs to start without reading the whole log. It is opaque here."""
 
 
-@dataclass(frozen=True, slots=True)
-class Change:
+class Change(Record):
     """One atomic write to the log, applied in this order: vote, cut, append, commit."""
 
     vote: Vote | None = None
@@ -88,8 +85,7 @@ class Change:
     """What PBFT keeps beside the entries, each with its kind and number. A value of ``None`` deletes a record."""
 
 
-@dataclass(frozen=True, slots=True)
-class CommittedHead:
+class CommittedHead(Record):
     """Describes the last committed entry. Before the first one, it has index 0, 32 zero bytes as its hash,
     and no time.
     """
@@ -99,16 +95,14 @@ class CommittedHead:
     recorded_at: Instant | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class LogTip:
+class LogTip(Record):
     """The index and term of the last slot, committed or not. Both are 0 before the first slot."""
 
     index: Index = START_INDEX
     term: Term = NO_TERM
 
 
-@dataclass(frozen=True, slots=True)
-class StoredSnapshot:
+class StoredSnapshot(Record):
     """The state folded up to ``index``. Only the same ``fold_version`` can read the blob."""
 
     index: Index
@@ -117,8 +111,7 @@ class StoredSnapshot:
     blob: bytes
 
 
-@dataclass(frozen=True, slots=True)
-class LogCheck:
+class LogCheck(Record):
     """The result of verifying a log."""
 
     checked: int

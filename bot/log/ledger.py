@@ -8,11 +8,11 @@ afterwards.
 import threading
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager, suppress
-from dataclasses import asdict, fields
 from pathlib import Path
 from typing import Any, NoReturn
 
 import apsw
+from msgspec.structs import asdict
 
 from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import Index, TextId
@@ -286,7 +286,7 @@ class Ledger(LedgerReader):
 
     def _read_vote(self) -> Vote:
         rows: dict[str, Any] = dict(self._fetch_all("SELECT name, value FROM meta", ()))
-        field_names = {vote_field.name for vote_field in fields(Vote)}
+        field_names = set(Vote.__struct_fields__)
         return Vote(**{name: value for name, value in rows.items() if name in field_names})
 
     def _set_meta(self, name: str, value: str | int | bytes | None) -> None:

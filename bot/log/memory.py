@@ -4,7 +4,7 @@ A real replica must never use it, since it is not durable.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import replace
+from copy import replace
 from itertools import islice
 
 from bot.basics.vocabulary import CommentId, Index, Instant, IssueId, TextId

@@ -8,7 +8,7 @@ from collections.abc import AsyncIterator, Callable, Sequence
 from enum import StrEnum
 from typing import Protocol
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Index, Instant, ReplicaId, Term
 from bot.record.entry import CommittedEntry, Proposal
 
@@ -28,24 +28,21 @@ class ReplicaRole(StrEnum):
     STOPPED = "stopped"
 
 
-@dataclass(frozen=True, slots=True)
-class Fence:
+class Fence(Record):
     """A fencing token, which states that ``replica`` led ``term``. A later term invalidates it."""
 
     term: Term
     replica: ReplicaId
 
 
-@dataclass(frozen=True, slots=True)
-class Receipt:
+class Receipt(Record):
     """The index and term at which a proposal is permanently in the log."""
 
     index: Index
     term: Term
 
 
-@dataclass(frozen=True, slots=True)
-class ReplicaStatus:
+class ReplicaStatus(Record):
     """The current condition of one replica."""
 
     replica: ReplicaId
@@ -61,8 +58,7 @@ class ReplicaStatus:
     """Why the replica stopped, or None."""
 
 
-@dataclass(frozen=True, slots=True)
-class LogGuarantees:
+class LogGuarantees(Record):
     """The durability and fault tolerance that an implementation of the log guarantees."""
 
     durable: bool
@@ -124,8 +120,7 @@ class ConsensusLog(Log, Protocol):
         """Commit the proposals that are waiting, and then accept nothing more. Closing twice is harmless."""
 
 
-@dataclass(frozen=True, slots=True)
-class Electorate:
+class Electorate(Record):
     """The voting and the non-voting members of a group."""
 
     voters: frozenset[ReplicaId] = frozenset()

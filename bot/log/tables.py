@@ -12,7 +12,7 @@ from typing import Any
 
 import apsw
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import CommentId, Index, Instant, RepoId, Term, TextId
 from bot.log.history import LogSlot
 from bot.record.entry import MAX_BATCH_BYTES, CommittedEntry

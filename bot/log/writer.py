@@ -7,10 +7,10 @@ import asyncio
 import threading
 from collections import deque
 from collections.abc import Callable, Sequence
-from dataclasses import replace
+from copy import replace
 from queue import SimpleQueue
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Index, Instant, ReplicaId, Term
 from bot.log.history import Change, History, LogSlot
 from bot.log.port import Receipt
@@ -28,8 +28,7 @@ REQUESTS_BEFORE_FLUSH = 64
 """The number of requests after which the group is written at once, however busy the loop is."""
 
 
-@dataclass(frozen=True, slots=True)
-class AppendRequest:
+class AppendRequest(Record):
     """One call that waits for its proposals to reach the disk."""
 
     proposals: tuple[Proposal, ...]
@@ -40,8 +39,7 @@ class AppendRequest:
     """Whether the request starts a new term. Such a request is written alone."""
 
 
-@dataclass(frozen=True, slots=True)
-class WriterCallbacks:
+class WriterCallbacks(Record):
     """The callbacks through which the writer's thread reports. They run in the event loop."""
 
     on_group_written: Callable[[Sequence[AppendRequest], tuple[CommittedEntry, ...]], None]

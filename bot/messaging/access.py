@@ -5,7 +5,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterable
 
 from bot.basics.errors import Outage, UserMistake
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Duration, Instant, Permission, RepoId, UserId, Visibility
 from bot.config.values import quote_for_error
 from bot.github import reader
@@ -26,8 +26,7 @@ RETRY_DELAY_MS = Duration(15_000)
 """How long GitHub is not asked for a role again after it gave no answer."""
 
 
-@dataclass(frozen=True, slots=True)
-class _CachedRole:
+class _CachedRole(Record):
     """The cached result of asking GitHub for a user's role in one repository."""
 
     permission: Permission | None

@@ -7,7 +7,7 @@ import json
 import zlib
 from typing import Any
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Duration
 from bot.config.messaging import MAX_REQUEST_SECONDS
 from bot.record.plain import to_plain
@@ -30,8 +30,7 @@ UNAVAILABLE = 2
 FORBIDDEN = 3
 
 
-@dataclass(frozen=True, slots=True)
-class Nothing:
+class Nothing(Record):
     """The empty parameters or the empty result of an operation."""
 
 

@@ -4,15 +4,14 @@ from collections.abc import Awaitable, Callable, Collection, Mapping
 from typing import Protocol
 
 from bot.basics.errors import Misconfigured
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import ReplicaId
 
 MAX_MESSAGE_BYTES = 64 * 1024 * 1024
 """The largest message that one member may send to another."""
 
 
-@dataclass(frozen=True, slots=True)
-class MemberIdentity:
+class MemberIdentity(Record):
     """Identifies a member of the group by its certificate and its replica id."""
 
     name: str

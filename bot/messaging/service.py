@@ -10,7 +10,7 @@ from prometheus_client.core import GaugeMetricFamily, Metric
 from prometheus_client.registry import Collector
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant
 from bot.config.folder import get_events_path
 from bot.config.messaging import QUEUES
@@ -38,8 +38,7 @@ from bot.state.model import State
 from bot.system.supervisor import RestartablePart, TaskSupervisor
 
 
-@dataclass(frozen=True, slots=True)
-class MessagingDependencies:
+class MessagingDependencies(Record):
     """The parts of the replica that messaging builds on."""
 
     history: HistoryReader

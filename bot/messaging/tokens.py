@@ -8,7 +8,7 @@ from secrets import token_hex
 from starlette.requests import Request
 
 from bot.basics.errors import BrokenInvariant, Misconfigured, UserMistake
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index
 from bot.config.folder import get_token_hashes_path
 from bot.config.messaging import CLIENT_NAME_ADVICE, CLIENT_NAME_PATTERN, INSTANCE_HEADER

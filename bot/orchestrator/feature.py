@@ -11,7 +11,7 @@ GitHub. A *message* is the content of a reply, before a renderer turns it into t
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.registry import Registry
 from bot.basics.vocabulary import Index, InstallationId, Instant, IssueId
 from bot.commands.catalogue import COMMANDS
@@ -50,8 +50,7 @@ class Extension[Row]:
         self.rows = rows
 
 
-@dataclass(frozen=True, slots=True)
-class Feature:
+class Feature(Record):
     """Everything that one feature adds to ecos.
 
     All fields are optional. Each command needs a spec and a handler, each fact a fold and a log description, and

@@ -5,9 +5,8 @@ rights of their writers: otherwise a scan of other people's repositories would s
 """
 
 from collections.abc import Iterator
-from dataclasses import fields
 
-from bot.basics.frozen import replace
+from bot.basics.record import get_field_values, replace
 from bot.basics.vocabulary import IssueId, ItemKind, Permission, Relation
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.imports import SCANS, is_filled_by_scan
@@ -47,8 +46,7 @@ def trust_unknown_writers(state: State) -> State:
     view = state.create_branch()
     for link, record in state.links.items():
         if any(proof.provenance.right is Permission.UNKNOWN for proof in record.proofs):
-            values = (getattr(record, record_field.name) for record_field in fields(record))
-            view.links = view.links.set(link, _TrustingLinkRecord(*values))
+            view.links = view.links.set(link, _TrustingLinkRecord(**get_field_values(record)))
     for origin, statement in state.statements.items():
         if statement.blockers and statement.provenance.right is Permission.UNKNOWN:
             writer = replace(statement.provenance, right=Permission.TRIAGE)

@@ -4,11 +4,11 @@ This replica asks GitHub itself, so it notices an invented permission or item as
 """
 
 from collections.abc import Awaitable, Callable
-from dataclasses import replace as changed
+from copy import replace as changed
 from itertools import takewhile
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Instant
 from bot.github.port import Call, Outcome
 from bot.orchestrator.decide.decision_worker import (
@@ -53,8 +53,7 @@ def make_salt_source(proposal: Proposal) -> Callable[[], bytes]:
     return lambda: next(salts, bytes(SALT_BYTES))
 
 
-@dataclass(frozen=True, slots=True)
-class DecisionVerifier:
+class DecisionVerifier(Record):
     """Checks a decision that another replica proposes, by gathering and deciding again.
 
     It implements ``GatherSources``.

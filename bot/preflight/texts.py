@@ -6,7 +6,7 @@ from collections.abc import Sequence
 import yaml
 
 from bot.basics.errors import UserMistake
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Language
 from bot.record.plain import to_plain
 from bot.runner_api.preflight import (

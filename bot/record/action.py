@@ -9,6 +9,7 @@ from enum import StrEnum
 from hashlib import sha256
 from typing import TYPE_CHECKING, NewType
 
+from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId, Instant, IssueId, RepoId, TextId
 from bot.record.kind import kind
 from bot.record.message import Message
@@ -32,15 +33,13 @@ Each has a ``MaintainedAspect`` row.
 BLOCKED_LABEL = Aspect("blocked-label")
 
 
-class Action:
+class Action(Record):
     """The base class of everything that ecos does on GitHub, at the issue or pull request ``item``.
 
     Each subclass, and each aspect, has a ``WriteKind`` that says how it is performed.
     """
 
-    __slots__ = ()
-
-    if TYPE_CHECKING:  # a dataclass would take a property for the default of its field
+    if TYPE_CHECKING:  # else the property would hide the field of each subclass
 
         @property
         def item(self) -> IssueId: ...
@@ -81,8 +80,6 @@ class Actions:
 
 class DesiredStateAction(Action):
     """An action that makes one property of an item on GitHub, such as a label, match ecos's state."""
-
-    __slots__ = ()
 
     @property
     def updated_property_key(self) -> str:

@@ -6,14 +6,13 @@ These entries are not part of the state: see ``bot/messaging/``.
 
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Index, IssueId, RepoId
 from bot.record.kind import kind
 from bot.record.snapshots import Actor
 
 
-@dataclass(frozen=True, slots=True)
-class ApiTokenGrant:
+class ApiTokenGrant(Record):
     """The permissions that an API token gives its holder."""
 
     name: str
@@ -40,7 +39,7 @@ class ApiTokenGrant:
 
 
 @kind("token-changed")
-class ApiTokenAddedOrRevoked:
+class ApiTokenAddedOrRevoked(Record):
     """The log entry that adds or revokes the API token whose SHA-256 is ``digest``.
 
     The token is not added if its name is taken. Without a ``grant``, it is revoked permanently.
@@ -51,7 +50,7 @@ class ApiTokenAddedOrRevoked:
 
 
 @kind("inbox-read")
-class InboxMarkedRead:
+class InboxMarkedRead(Record):
     """The log entry that says that ``holder`` has read its inbox up to the ``nth`` event of the entry at ``index``."""
 
     holder: str

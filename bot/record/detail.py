@@ -2,20 +2,18 @@
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import RepoId
 from bot.record.kind import kind
 
 
-@dataclass(frozen=True, slots=True)
-class FeatureDetail:
+class FeatureDetail(Record):
     """The base class of data that one feature observed for a decision, which is stored in ``DecisionObservations``.
 
     Each subclass gets its name in the log from the ``kind`` decorator.
     """
 
 
-@dataclass(frozen=True, slots=True)
 class WriteOutcomeDetail(FeatureDetail):
     """The base class of details that say how a feature's write ended, which are stored in its ``Done`` entry.
 

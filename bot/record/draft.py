@@ -4,7 +4,7 @@ research``.
 
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import DAY, DraftId, Duration, IssueId, TextId
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
@@ -132,8 +132,7 @@ class CrewFault(StrEnum):
     EMPTY_ANSWER = "empty-answer"
 
 
-@dataclass(frozen=True, slots=True)
-class ModelUsage:
+class ModelUsage(Record):
     """The resources that calls to a language model used."""
 
     calls: int = 0

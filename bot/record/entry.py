@@ -1,6 +1,6 @@
 """Defines a log entry whose payload is still bytes. ``bot/log`` stores it without knowing what it means."""
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Index, Instant, Term
 from bot.record.text import Text
 
@@ -10,8 +10,7 @@ MAX_BATCH_BYTES = 1024 * 1024
 """The maximum total size of the payloads of one batch."""
 
 
-@dataclass(frozen=True, slots=True)
-class Proposal:
+class Proposal(Record):
     """An entry that is to be appended to the log."""
 
     kind: str
@@ -26,8 +25,7 @@ class Proposal:
     """
 
 
-@dataclass(frozen=True, slots=True)
-class Entry:
+class Entry(Record):
     """A committed log entry. Invariant: ``recorded_at`` never decreases from one index to the next."""
 
     index: Index
@@ -38,8 +36,7 @@ class Entry:
     recorded_at: Instant
 
 
-@dataclass(frozen=True, slots=True)
-class CommittedEntry:
+class CommittedEntry(Record):
     """A log entry as readers get it in commit order, with a flag that tells originals from duplicates."""
 
     entry: Entry

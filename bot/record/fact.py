@@ -1,6 +1,6 @@
 """Defines the facts of the core: what a decision found out. ``bot/state`` folds them into the state."""
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import (
     FOREVER,
     DraftId,
@@ -40,7 +40,6 @@ class InstallationRemoved(Fact):
     installation: InstallationId
 
 
-@dataclass(frozen=True, slots=True)
 class UnpromptedWritesToggled(Fact):
     """The base class of the facts that allow or forbid unprompted writes in ``installation``.
 
@@ -176,14 +175,11 @@ class LinkEvidenceStated(Fact):
     """The text's references to what its item waits for. Entries of rules before version 9 have none."""
 
 
-@dataclass(frozen=True, slots=True)
-class PlanEntry:
+class PlanEntry(Record, omit_defaults=True):  # so that the longest checklist fits into one decision
     """An entry of a checklist, list or table in a plan, at the offset ``start`` in its text.
 
     An entry that has no checkbox, no ``items`` and nothing ``unresolved`` is a goal, or a ``step``.
     """
-
-    OMITS_DEFAULTS = True  # so that the longest checklist fits into one decision
 
     start: int
     ticked: bool | None = None
@@ -221,8 +217,7 @@ class PlanEntry:
         return self.loose or self.in_passing
 
 
-@dataclass(frozen=True, slots=True)
-class PlanOrderingSide:
+class PlanOrderingSide(Record):
     """One side of a ``PlanOrdering``: the work that comes earlier, or later."""
 
     entries: tuple[int, ...]
@@ -231,8 +226,7 @@ class PlanOrderingSide:
     """The items that the step names directly."""
 
 
-@dataclass(frozen=True, slots=True)
-class PlanOrdering:
+class PlanOrdering(Record):
     """A statement in a plan, from offset ``start`` to ``end``, that the step ``earlier`` comes before ``later``."""
 
     earlier: PlanOrderingSide
@@ -287,7 +281,6 @@ class ReplyWithheld(Fact):
     muted: bool = False
 
 
-@dataclass(frozen=True, slots=True)
 class ThreadMuteChanged(Fact):
     """The base class of the facts that change until when the thread of ``item`` is muted."""
 

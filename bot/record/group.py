@@ -2,13 +2,12 @@
 ``bot/cluster/group/roster.py``.
 """
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import ReplicaId
 from bot.record.kind import kind
 
 
-@dataclass(frozen=True, slots=True)
-class GroupMemberSeat:
+class GroupMemberSeat(Record):
     """The place of one member in a group of replicas: its name, address and certificate."""
 
     name: str
@@ -20,7 +19,7 @@ class GroupMemberSeat:
 
 
 @kind("group-changed")
-class ReplicaGroupChanged:
+class ReplicaGroupChanged(Record):
     """The log entry that changes the members of a group of replicas, or their version of ecos."""
 
     group: str

@@ -1,6 +1,6 @@
 """Defines the pages that an import reads from GitHub's lists, one for each log entry, and the import's progress."""
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Index, Instant, IssueId, IssueRef, RepoId, TextId
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, Origin
@@ -9,8 +9,7 @@ from bot.record.snapshots import Actor, Branches, ItemSnapshot, Marks, Repositor
 Query = tuple[tuple[str, str], ...]
 
 
-@dataclass(frozen=True, slots=True)
-class ListedItem:
+class ListedItem(Record):
     """An item that an import listed and that ecos did not know yet.
 
     Its body is not read for links yet. The fields are those of ``ItemWritten``.
@@ -21,8 +20,7 @@ class ListedItem:
     marks: Marks | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class ListedText:
+class ListedText(Record):
     """A body or a comment that an import listed, to be read for links. The fields are those of ``TextRereadDue``."""
 
     origin: Origin
@@ -31,8 +29,7 @@ class ListedText:
     at: Instant
 
 
-@dataclass(frozen=True, slots=True)
-class ListedRelation:
+class ListedRelation(Record):
     """One of GitHub's own relations that an import listed. The fields are those of ``RelationChanged``."""
 
     link: Link
@@ -40,8 +37,7 @@ class ListedRelation:
     other: RepositorySnapshot
 
 
-@dataclass(frozen=True, slots=True)
-class ListedPull:
+class ListedPull(Record):
     """A known pull request whose title and branches are to be read."""
 
     item: IssueId
@@ -49,8 +45,7 @@ class ListedPull:
     """The pull request's branches; for a merged one, where its change is now. ``None`` if they were not listed."""
 
 
-@dataclass(frozen=True, slots=True)
-class RelationSummary:
+class RelationSummary(Record):
     """What GitHub's list says about the relations of the issue ``number``: its parent, and counts of parts
     and blockers.
 
@@ -67,8 +62,7 @@ class RelationSummary:
         return bool(self.parent or self.parts or self.blockers)
 
 
-@dataclass(frozen=True, slots=True)
-class ImportProgressAfterPage:
+class ImportProgressAfterPage(Record):
     """The progress of an import after it has read one page of a list.
 
     A page of items leaves work for later, in ``bodies`` and ``relatives``.
@@ -84,7 +78,7 @@ class ImportProgressAfterPage:
 
 
 @kind("page-listed")
-class PageListed:
+class PageListed(Record):
     """The event that holds one page of what an import listed.
 
     Each part is decided like an inbound of its own, and nobody is answered.

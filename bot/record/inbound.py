@@ -6,8 +6,11 @@ whether a snapshot is newer than the state.
 """
 
 from enum import StrEnum
-from types import MappingProxyType
+from typing import TYPE_CHECKING
 
+from msgspec import field
+
+from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId, Index, InstallationId, Instant, IssueId, RepoId, RepoName, TextId, UserId
 from bot.record.import_pages import PageListed
 from bot.record.kind import kind
@@ -23,7 +26,7 @@ from bot.record.text import Span
 
 
 @kind("work-failed")
-class BackgroundWorkFailed:
+class BackgroundWorkFailed(Record):
     """The event that reports a bug in background work, such as rendering a comment.
 
     It is parked at once, so that a person sees it. A retry checks again what ecos keeps up to date at
@@ -58,10 +61,8 @@ class InstallationChange(StrEnum):
 
 
 @kind("comment-written")
-class CommentWritten:
+class CommentWritten(Record):
     """The event that a comment was created or edited. The sender wrote its current text."""
-
-    STORED_NAMES = MappingProxyType({"stance": "verdict"})
 
     source: Source
     item: ItemSnapshot
@@ -80,13 +81,13 @@ class CommentWritten:
 
     The webhook of a closing comment may arrive before the webhook of the closing itself.
     """
-    stance: ReviewStance | None = None
+    stance: ReviewStance | None = field(default=None, name="verdict")
     """For a review, its stance on ``commit``."""
     commit: str | None = None
 
 
 @kind("review-dismissed")
-class ReviewDismissed:
+class ReviewDismissed(Record):
     source: Source
     item: IssueId
     review: CommentId
@@ -94,14 +95,14 @@ class ReviewDismissed:
 
 
 @kind("comment-deleted")
-class CommentDeleted:
+class CommentDeleted(Record):
     source: Source
     item: ItemSnapshot
     comment: CommentId
 
 
 @kind("item-written")
-class ItemWritten:
+class ItemWritten(Record):
     """The event that an issue or pull request was opened, edited, closed, reopened or otherwise changed."""
 
     source: Source
@@ -138,13 +139,13 @@ class ItemWritten:
 
 
 @kind("item-deleted")
-class ItemDeleted:
+class ItemDeleted(Record):
     source: Source
     item: IssueId
 
 
 @kind("item-transferred")
-class ItemTransferred:
+class ItemTransferred(Record):
     """The event that ``item`` was transferred. It continues as ``to`` in ``repository``, if GitHub said where."""
 
     source: Source
@@ -154,7 +155,7 @@ class ItemTransferred:
 
 
 @kind("relation-changed")
-class RelationChanged:
+class RelationChanged(Record):
     """The event that one of GitHub's own relations between two issues was added or removed.
 
     The repositories of both issues send this event.
@@ -172,7 +173,7 @@ class RelationChanged:
 
 
 @kind("repository-changed")
-class RepositoryChanged:
+class RepositoryChanged(Record):
     """The event that a repository was created, renamed, moved, made private or public, archived or deleted.
 
     ``source`` contains the repository's current state.
@@ -190,7 +191,7 @@ class RepositoryChanged:
 
 
 @kind("installation-changed")
-class InstallationChanged:
+class InstallationChanged(Record):
     """The event that an installation was created, changed or deleted, or gained or lost repositories."""
 
     source: Source
@@ -208,7 +209,7 @@ class InstallationChanged:
 
 
 @kind("check-asked")
-class CheckRerunOrActionRequested:
+class CheckRerunOrActionRequested(Record):
     """The event that somebody asked to re-run ecos's checks on ``commit``, or pressed a ``button`` of one of them."""
 
     source: Source
@@ -221,7 +222,7 @@ class CheckRerunOrActionRequested:
 
 
 @kind("merge-group-changed")
-class MergeGroupChanged:
+class MergeGroupChanged(Record):
     """The event that GitHub's merge queue started or stopped testing ``pull`` as ``commit``, on top of ``base``."""
 
     source: Source
@@ -233,7 +234,7 @@ class MergeGroupChanged:
 
 
 @kind("pushed")
-class CommitsPushed:
+class CommitsPushed(Record):
     """The event that commits were pushed which matter to ecos.
 
     If ``numbers`` is empty, they went to the base or the default branch.
@@ -247,7 +248,7 @@ class CommitsPushed:
 
 
 @kind("workflow-ran")
-class CiRunEnded:
+class CiRunEnded(Record):
     """The event that a workflow run, a check run or a commit status ended."""
 
     source: Source
@@ -259,7 +260,7 @@ class CiRunEnded:
 
 
 @kind("operator-spoke")
-class TerminalCommandSubmitted:
+class TerminalCommandSubmitted(Record):
     """The event that a command was typed on the terminal of ecos's machine. Whoever has access to it has all rights."""
 
     operator: str
@@ -267,7 +268,7 @@ class TerminalCommandSubmitted:
 
 
 @kind("sweep-due")
-class ItemRefreshSweepDue:
+class ItemRefreshSweepDue(Record):
     """The event that asks ecos to check again what it keeps up to date at ``items``, as after a change of the
     policy.
     """
@@ -276,7 +277,7 @@ class ItemRefreshSweepDue:
 
 
 @kind("import-ended")
-class ImportEnded:
+class ImportEnded(Record):
     """The event that all pages were received for the import of ``repo`` that the log entry ``since`` began."""
 
     repo: RepoId
@@ -284,7 +285,7 @@ class ImportEnded:
 
 
 @kind("text-due")
-class TextRereadDue:
+class TextRereadDue(Record):
     """The event that asks ecos to read ``text`` again, without a reply, since it may name an item that was
     unknown before.
 
@@ -320,15 +321,17 @@ Webhook = (
 """The inbounds that GitHub sends; ecos makes all others itself."""
 
 
-class FeatureInbound:
+class FeatureInbound(Record):
     """The base class of events that a feature makes for an ``item``, such as a timer.
 
     Such an event is decided in order with the item's other events. Each subclass defines the field ``item``
     itself, and so chooses its position in the log's format.
     """
 
-    __slots__ = ()
-    item: IssueId
+    if TYPE_CHECKING:
+
+        @property
+        def item(self) -> IssueId: ...
 
 
 @kind("look-due")
@@ -341,13 +344,11 @@ class ItemPollDue(FeatureInbound):
 
 
 @kind("command-submitted")
-class DashboardCommandSubmitted(FeatureInbound):
+class DashboardCommandSubmitted(FeatureInbound, omit_defaults=True):  # so that an older ledger keeps its hash
     """The event that somebody pressed a button of the dashboard.
 
     It counts as if ``by`` had written the command ``words`` in the thread of ``item``.
     """
-
-    OMITS_DEFAULTS = True  # so that the state of an older ledger keeps its hash
 
     item: IssueId
     by: Actor
@@ -362,8 +363,6 @@ class CrewOutputInbound(FeatureInbound):
     """The base class of events that hold what a crew wrote about people's texts. Its words are erased with
     those texts.
     """
-
-    __slots__ = ()
 
     @property
     def items_whose_texts_crew_gets(self) -> tuple[IssueId, ...] | None:

@@ -1,9 +1,8 @@
 """Registers the name that each class has in the log. A class may be renamed or moved, but that name never changes."""
 
 from collections.abc import Callable, Mapping
-from typing import dataclass_transform
 
-from bot.basics.frozen import dataclass, field
+from bot.basics.record import Record
 from bot.basics.registry import Registry
 
 _class_by_kind: dict[str, type] = {}
@@ -17,9 +16,8 @@ ALL_KINDS = Registry[str]()
 """All names in the log. ``CLASS_BY_KIND`` has only those of the modules that have been imported so far."""
 
 
-@dataclass_transform(frozen_default=True, field_specifiers=(field,))
-def kind[RecordT](name: str) -> Callable[[type[RecordT]], type[RecordT]]:
-    """Return a decorator that makes a class a frozen dataclass, and registers it under ``name`` in the log.
+def kind[RecordT: Record](name: str) -> Callable[[type[RecordT]], type[RecordT]]:
+    """Return a decorator that registers a record under ``name`` in the log.
 
     The decorator raises ValueError if the name or the class is already registered.
     """
@@ -29,7 +27,6 @@ def kind[RecordT](name: str) -> Callable[[type[RecordT]], type[RecordT]]:
             raise ValueError(f"{name!r} is the kind of {_class_by_kind[name].__name__} already")
         if record_type in _kind_by_class:
             raise ValueError(f"{record_type.__name__} is of the kind {_kind_by_class[record_type]!r} already")
-        record_type = dataclass(frozen=True, slots=True)(record_type)
         _class_by_kind[name] = record_type
         _kind_by_class[record_type] = name
         return record_type
@@ -37,6 +34,5 @@ def kind[RecordT](name: str) -> Callable[[type[RecordT]], type[RecordT]]:
     return register
 
 
-@dataclass(frozen=True, slots=True)
-class Fact:
+class Fact(Record):
     """The base class of what a decision found out. The ``FactFold`` for its class applies a fact to the state."""

@@ -2,14 +2,13 @@
 
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId, DraftId, Instant, IssueId, Permission, Relation, TextId, UserId
 from bot.record.kind import Fact, kind
 from bot.record.text import Span
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class Link:
+class Link(Record, order=True):
     """A directed link: the item ``source`` has the ``relation`` to the item ``target``. Invariant: source ≠ target."""
 
     source: IssueId
@@ -17,8 +16,7 @@ class Link:
     target: IssueId
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class Origin:
+class Origin(Record, order=True):
     """The location of a text: one of the comments of ``item``, or its body.
 
     The body has the comment id 0, which is free because GitHub counts from 1.
@@ -28,8 +26,7 @@ class Origin:
     comment: CommentId = CommentId(0)
 
 
-@dataclass(frozen=True, slots=True)
-class GuessedRelation:
+class GuessedRelation(Record):
     """The relation that a plain mention of an item may be meant to express."""
 
     relation: Relation
@@ -41,8 +38,7 @@ class GuessedRelation:
         return Link(mentioned, self.relation, item) if self.inverse else Link(item, self.relation, mentioned)
 
 
-@dataclass(frozen=True, slots=True)
-class Evidence:
+class Evidence(Record):
     """The words in a text that prove ``link``.
 
     They may be in a text of either end: ``Needed-By``, for example, is written in the target.
@@ -63,8 +59,7 @@ MAX_BLOCKERS_PER_TEXT = 200
 """The maximum number of blockers that are logged for one text. The rest count as a single unresolved blocker."""
 
 
-@dataclass(frozen=True, slots=True)
-class StatedBlocker:
+class StatedBlocker(Record):
     """The ``words`` with which a text names something that its item waits for."""
 
     words: Span
@@ -74,8 +69,7 @@ class StatedBlocker:
     """The offset at which the words of the blocker's :class:`Evidence` end; 0 if it led to no item."""
 
 
-@dataclass(frozen=True, slots=True)
-class Provenance:
+class Provenance(Record):
     """Who stated something, and which permission they had. For an edited text this is the editor, not the author."""
 
     by: UserId
@@ -92,8 +86,7 @@ class InferredLinkClue(StrEnum):
     """The name of the pull request's branch has the issue's number, and its description mentions the issue."""
 
 
-@dataclass(frozen=True, slots=True)
-class InferredLink:
+class InferredLink(Record):
     """An inferred link, with the words of the title or description that name its target."""
 
     link: Link

@@ -5,7 +5,7 @@ In a *look*, a runner reads the base branches of some repositories in scratch ch
 
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import RepoId
 
 LOOK_KIND = "look"
@@ -14,8 +14,7 @@ COPY_PROFILE = "ecos-copy"
 MAX_NAMED_PATHS = 10
 
 
-@dataclass(frozen=True, slots=True)
-class CopySource:
+class CopySource(Record):
     """A file or folder that is copied to the same ``path`` in other repositories."""
 
     repo: RepoId
@@ -26,8 +25,7 @@ class CopySource:
     """Whether an old copy outside ``path`` stays. It does in a round, for which nobody has approved a move."""
 
 
-@dataclass(frozen=True, slots=True)
-class CopyTask:
+class CopyTask(Record):
     """The copy that one issue asks for."""
 
     source: CopySource
@@ -46,16 +44,14 @@ class CopyState(StrEnum):
     """It is no version of the source, or lacks only what was removed there. So copying undoes what somebody did."""
 
 
-@dataclass(frozen=True, slots=True)
-class NamedPaths:
+class NamedPaths(Record):
     """The first ``MAX_NAMED_PATHS`` of ``count`` paths."""
 
     paths: tuple[str, ...] = ()
     count: int = 0
 
 
-@dataclass(frozen=True, slots=True)
-class LookQuestion:
+class LookQuestion(Record):
     """What a look finds out about each repository. It has ``searches``, a ``script`` or a ``copy``."""
 
     searches: tuple[str, ...] = ()
@@ -66,8 +62,7 @@ class LookQuestion:
     """The words that the script's issues would have. A change of only line ends counts if they speak of those."""
 
 
-@dataclass(frozen=True, slots=True)
-class Sighting:
+class Sighting(Record):
     """What a look has found in one repository."""
 
     repo: RepoId
@@ -94,8 +89,7 @@ class Sighting:
     """Whether ``change`` and ``removed`` have only documents, which need no test. Older entries lack it."""
 
 
-@dataclass(frozen=True, slots=True)
-class Look:
+class Look(Record):
     """The answer to a ``LookQuestion``, with a sighting for each repository that was asked about."""
 
     sightings: tuple[Sighting, ...]

@@ -3,11 +3,10 @@
 from collections.abc import Iterable
 from fnmatch import fnmatchcase
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 
 
-@dataclass(frozen=True, slots=True)
-class RepositoryPattern:
+class RepositoryPattern(Record):
     """Says whether the repositories whose names in lower case match ``pattern`` have a test command."""
 
     pattern: str
@@ -23,8 +22,7 @@ def find_pattern(patterns: Iterable[RepositoryPattern], repository: str) -> Repo
     return next(matching, RepositoryPattern("*", has_tests=False))
 
 
-@dataclass(frozen=True, slots=True)
-class MergeTestRegistration:
+class MergeTestRegistration(Record):
     """Says that a process is ready to test merges with the commands of ``profile``."""
 
     profile: str

@@ -3,7 +3,7 @@
 from enum import StrEnum
 from typing import ClassVar
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId
 from bot.record.kind import kind
 from bot.record.observed import LateCommandSkipReason, MissingAppPermissions
@@ -47,8 +47,7 @@ class MistakeKind(StrEnum):
     TOO_MANY_ITEMS = "too-many-items"
 
 
-@dataclass(frozen=True, slots=True)
-class Message:
+class Message(Record):
     """The base class for the content of a reply. The ``MessageRenderer`` for its class renders the text."""
 
     waits: ClassVar[bool] = False

@@ -4,7 +4,9 @@ without GitHub.
 
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass, field
+from msgspec import field
+
+from bot.basics.record import Record
 from bot.basics.vocabulary import (
     DAY,
     CommentId,
@@ -31,8 +33,7 @@ OTHER_STAND_IN_USER_ID = UserId(STAND_IN_USER_ID - 1)
 """The placeholder account for every other instance of ecos that writes with a user's token."""
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class PermissionSeen:
+class PermissionSeen(Record, order=True):
     """The permission that ``user`` had in ``repo`` when a decision was made."""
 
     repo: RepoId
@@ -40,8 +41,7 @@ class PermissionSeen:
     permission: Permission
 
 
-@dataclass(frozen=True, slots=True)
-class ItemLookupResult:
+class ItemLookupResult(Record):
     """The result of looking up the reference ``ref`` for a decision.
 
     ``item`` and ``repository`` are ``None`` if GitHub shows ecos no such item.
@@ -54,13 +54,10 @@ class ItemLookupResult:
     """Whether the item was closed as not planned, or as a duplicate."""
 
 
-@dataclass(frozen=True, slots=True)
-class AppIdentitySeen:
+class AppIdentitySeen(Record, omit_defaults=True):
     """The identity of ecos's GitHub App: its name in mentions, the account that it writes as, and the host of
     GitHub's pages.
     """
-
-    OMITS_DEFAULTS = True
 
     slug: str
     user: UserId
@@ -122,8 +119,7 @@ class MissingAppPermissions(FeatureDetail):
     events: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
-class DecisionObservations:
+class DecisionObservations(Record):
     """Everything that one decision learned from outside the log, such as the time, permissions and fetched items."""
 
     at: Instant
@@ -164,8 +160,7 @@ class EarlierCommandOutcome(StrEnum):
     FAILED = "failed"
 
 
-@dataclass(frozen=True, slots=True)
-class Change:
+class Change(Record):
     """Something that happened to ``item`` after a command was written, and that may keep the command from running."""
 
     item: IssueId

@@ -5,7 +5,7 @@ from typing import Any, final
 
 import msgspec
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.registry import cache_until_registries_change
 from bot.basics.vocabulary import CommentId, Instant, IssueId, RepoId
 from bot.record import codec
@@ -17,8 +17,7 @@ _COMMENT_PREFIX = b'{"inbound":{"kind":"comment-written",'
 
 
 @final
-@dataclass(frozen=True, slots=True)
-class CommentPlace:
+class CommentPlace(Record):
     """The repository, the item and the id of a received comment."""
 
     repo: RepoId | None

@@ -5,9 +5,10 @@ that cannot be decided gets ``Parked`` instead.
 """
 
 from enum import StrEnum
-from types import MappingProxyType
 
-from bot.basics.frozen import dataclass, field
+from msgspec import field
+
+from bot.basics.record import Record
 from bot.basics.vocabulary import (
     AttemptId,
     CommentId,
@@ -33,7 +34,7 @@ from bot.record.text import Place
 
 
 @kind("term-started")
-class TermStarted:
+class TermStarted(Record):
     """The log entry that says that a replica became leader. Everything that it writes from here on has this term."""
 
     term: Term
@@ -41,7 +42,7 @@ class TermStarted:
 
 
 @kind("membership-changed")
-class MembershipChanged:
+class MembershipChanged(Record):
     """The log entry at which the members of the group change. ``change`` describes how, in the consensus
     engine's terms.
     """
@@ -50,7 +51,7 @@ class MembershipChanged:
 
 
 @kind("policy-adopted")
-class PolicyAdopted:
+class PolicyAdopted(Record):
     """The log entry that puts a new policy into effect."""
 
     hash: str
@@ -58,14 +59,14 @@ class PolicyAdopted:
 
 
 @kind("files-read")
-class ConfigFilesRead:
+class ConfigFilesRead(Record):
     """The log entry with the repositories' configuration files that are new or changed. A deleted file is ``None``."""
 
     files: tuple[tuple[ConfigFileLocation, ConfigFile | None], ...]
 
 
 @kind("received")
-class Received:
+class Received(Record):
     """The log entry that stores an incoming event, which then waits for its decision.
 
     The entry's key is the cause: the app id and the delivery GUID, or an id made by ecos if the event is not
@@ -81,7 +82,7 @@ def make_webhook_cause(app: int, delivery: DeliveryId) -> str:
 
 
 @kind("delivery-missed")
-class DeliveryMissed:
+class DeliveryMissed(Record):
     """The log entry that notes a webhook which GitHub sent but which is not in the log.
 
     From here on ecos tries to get the webhook. The entry's key is the webhook's cause, so that whatever
@@ -97,7 +98,7 @@ class DeliveryMissed:
 
 
 @kind("reconciled")
-class WebhookDeliveriesReconciled:
+class WebhookDeliveriesReconciled(Record):
     """The log entry that says that every webhook that GitHub sent before ``upto`` was received, or is noted
     as missed.
     """
@@ -109,8 +110,7 @@ class WebhookDeliveriesReconciled:
     """Whether the missed delivery in the entry's key is not needed, because ecos ignores it or has it already."""
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class Read:
+class Read(Record, order=True):
     """A key of the state that a decision read, with the version that the key had at that time."""
 
     key: str
@@ -119,7 +119,7 @@ class Read:
 
 
 @kind("decided")
-class Decided:
+class Decided(Record):
     """The log entry that stores a decision on ``cause``, with its facts and actions.
 
     It takes effect only if every key in ``based_on`` still has the same version. Otherwise it changes
@@ -136,7 +136,7 @@ class Decided:
 
 
 @kind("attempting")
-class Attempting:
+class Attempting(Record):
     """The log entry that announces an attempt to perform an action.
 
     From here on the action may be on GitHub, whatever happens to the replica.
@@ -158,8 +158,7 @@ class Attempting:
     """Whether the write counts against GitHub's limit on creating content."""
 
 
-@dataclass(frozen=True, slots=True)
-class PermanentWriteRefusal:
+class PermanentWriteRefusal(Record):
     """The record that GitHub permanently refused a write. The write is retried only when ``grounds`` changes."""
 
     status: int
@@ -168,7 +167,7 @@ class PermanentWriteRefusal:
 
 
 @kind("done")
-class Done:
+class Done(Record):
     """The log entry that is the receipt of a completed action."""
 
     cause: str
@@ -199,7 +198,7 @@ class Done:
 
 
 @kind("settled")
-class RepeatedWriteChecked:
+class RepeatedWriteChecked(Record):
     """The log entry that records the final check of a repeated write."""
 
     cause: str
@@ -216,7 +215,7 @@ class RepeatedWriteChecked:
 
 
 @kind("failed")
-class Failed:
+class Failed(Record):
     """The log entry that says that an action failed, and whether it will be retried."""
 
     cause: str
@@ -233,7 +232,7 @@ class Failed:
 
 
 @kind("parked")
-class Parked:
+class Parked(Record):
     """The log entry that sets aside a cause which could not be decided.
 
     Later causes proceed, and a person retries or drops this one.
@@ -249,18 +248,16 @@ class UnparkChoice(StrEnum):
 
 
 @kind("unparked")
-class Unparked:
+class Unparked(Record):
     """The log entry that says that a person retried or dropped a parked cause."""
 
-    STORED_NAMES = MappingProxyType({"choice": "verdict"})
-
     cause: str
-    choice: UnparkChoice
+    choice: UnparkChoice = field(name="verdict")
     by: str
 
 
 @kind("erased")
-class TextsErased:
+class TextsErased(Record):
     """The log entry that erases ``texts`` and their salts on every replica.
 
     The hash chain stays valid, since it never covered them.

@@ -5,7 +5,7 @@ A *rehearsal* moves the pins of a pull request in a scratch checkout, before its
 
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import RepoId
 
 
@@ -21,8 +21,7 @@ class PinFate(StrEnum):
     """ecos cannot move it, or the profile keeps it for the person. The runner's log says why."""
 
 
-@dataclass(frozen=True, slots=True)
-class TriedPin:
+class TriedPin(Record):
     repo: RepoId
     package: str
     fate: PinFate
@@ -32,8 +31,7 @@ class TriedPin:
         return self.fate in (PinFate.RELEASE, PinFate.UNMOVABLE)
 
 
-@dataclass(frozen=True, slots=True)
-class PackageChange:
+class PackageChange(Record):
     """One version of a package that a move of pins adds or removes. An upgrade is one of each."""
 
     package: str
@@ -46,8 +44,7 @@ class PackageChange:
     """Whether the package came from elsewhere before, or is new and the first from its source."""
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class PinRehearsal:
+class PinRehearsal(Record, kw_only=True):
     """The result of a rehearsal."""
 
     has_failed: bool = False
@@ -63,8 +60,7 @@ class PinRehearsal:
     """Whether the move changes more than ecos can check, so that its commit needs a new request to merge."""
 
 
-@dataclass(frozen=True, slots=True)
-class KeptPin:
+class KeptPin(Record):
     """A pin that stays at a version which lacks the merged work of the library ``repo``."""
 
     repo: RepoId

@@ -7,20 +7,18 @@ import re
 from enum import StrEnum
 from fnmatch import fnmatchcase
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import CheckLevel, IssueRef, Language, Relation, RepoId, RepoName
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class Alias:
+class Alias(Record, order=True):
     """A short name for a repository. It is compared case-insensitively."""
 
     alias: str
     repo: RepoName
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class CustomRelationPhrase:
+class CustomRelationPhrase(Record, order=True):
     """A phrase for a relation, which the policy adds to the built-in table."""
 
     words: str
@@ -29,16 +27,14 @@ class CustomRelationPhrase:
     """Whether the phrase is written in the link's target instead of its source."""
 
 
-@dataclass(frozen=True, slots=True)
-class Levels:
+class Levels(Record):
     """The level of the dependency check in each repository. ``default`` applies to those that are not in ``named``."""
 
     default: CheckLevel | None = None
     named: tuple[tuple[RepoName, CheckLevel], ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
-class BaseBranch:
+class BaseBranch(Record):
     """The branch of ``repo`` from which work starts and into which it merges, in place of the default branch."""
 
     repo: RepoName
@@ -53,8 +49,7 @@ class MergeMethod(StrEnum):
     REBASE = "rebase"
 
 
-@dataclass(frozen=True, slots=True)
-class MergeMethods:
+class MergeMethods(Record):
     """The chosen method of merges in each repository. ``default`` applies to those that are not in ``named``."""
 
     default: MergeMethod | None = None
@@ -69,8 +64,7 @@ It excludes ``terminal``, the holder of the terminal's claims, and ``stop``, a k
 LOGIN_PATTERN = re.compile(r"[A-Za-z0-9][A-Za-z0-9_-]{0,38}(?:\[bot\])?")
 
 
-@dataclass(frozen=True, slots=True)
-class Agent:
+class Agent(Record):
     """A program that takes work in ``repositories`` or, if none are listed, wherever its ``user`` may.
 
     Invariant: an agent does not have both a ``user`` and a ``bot``. Only an agent that ``ecos run`` adds has
@@ -89,8 +83,7 @@ MAX_SKILL_LEVEL = 5
 MAX_CAPACITY = 20
 
 
-@dataclass(frozen=True, slots=True)
-class WorkerSkillProfile:
+class WorkerSkillProfile(Record):
     """The skills and the capacity of a person or an agent on the roster.
 
     It is separate from :class:`Agent`, since any change of an ``Agent`` needs a new consent.
@@ -106,8 +99,7 @@ class WorkerSkillProfile:
 DEFAULT_RUNNER_LABEL = "agent-ready"
 
 
-@dataclass(frozen=True, slots=True)
-class AgentRules:
+class AgentRules(Record):
     """The restrictions on agents under the policy's key ``agent_rules``. Each is off by default."""
 
     label: str | None = None
@@ -134,8 +126,7 @@ class AgentRules:
         return DEFAULT_RUNNER_LABEL if self.label is None else self.label or None
 
 
-@dataclass(frozen=True, slots=True)
-class RepositorySelection:
+class RepositorySelection(Record):
     """Which repositories ecos serves, according to the policy's key ``select``.
 
     ``names`` and ``exclude`` are patterns with ``*`` and ``?``. All strings are in lower case.
@@ -148,8 +139,7 @@ class RepositorySelection:
     archived: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class RepositoryCandidate:
+class RepositoryCandidate(Record):
     """The properties of a repository by which a ``RepositorySelection`` accepts or rejects it."""
 
     name: RepoName
@@ -194,8 +184,7 @@ def matches_pattern(pattern: str, name: RepoName) -> bool:
     return fnmatchcase((str(name) if "/" in pattern else name.name).casefold(), pattern)
 
 
-@dataclass(frozen=True, slots=True)
-class Policy:
+class Policy(Record):
     """The settings in the server's ``ecosystem.yml``. Owners and aliases are compared case-insensitively."""
 
     owners: tuple[str, ...] = ()
@@ -251,8 +240,7 @@ OWNER_CONFIG_REPOSITORY = ".github"
 """The name of the repository that holds an owner's configuration file."""
 
 
-@dataclass(frozen=True, slots=True)
-class ConfigFileSettings:
+class ConfigFileSettings(Record):
     """The settings in the configuration file of an owner or a repository.
 
     The fields are those of :class:`Policy`. A field is ``None`` or empty if the file does not set it.
@@ -270,8 +258,7 @@ class ConfigFileSettings:
     close_issues: bool | None = None
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class ConfigFileLocation:
+class ConfigFileLocation(Record, order=True):
     """The location of a configuration file: the file of ``kind`` in the default branch of ``repo``."""
 
     repo: RepoId
@@ -282,8 +269,7 @@ class ConfigFileLocation:
         return CONFIG_FILE_PATHS[self.kind]
 
 
-@dataclass(frozen=True, slots=True)
-class ConfigFile:
+class ConfigFile(Record):
     """What ecos has read from the configuration file of an owner or a repository."""
 
     settings: ConfigFileSettings = ConfigFileSettings()

@@ -5,11 +5,10 @@ and never in an entry of the log.
 """
 
 from collections.abc import Callable
-from dataclasses import fields, is_dataclass
 from enum import StrEnum
 from typing import Any, cast
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, get_field_values, has_fields, replace
 
 MAX_COMMAND_CHARS = 500
 """The number of characters that the bot keeps of a command."""
@@ -40,8 +39,7 @@ class EarlierTestsOutcome(StrEnum):
     """They fail, but do so on the base branch too."""
 
 
-@dataclass(frozen=True, slots=True)
-class SuiteCounts:
+class SuiteCounts(Record):
     """The numbers of tests in one run."""
 
     passed: int
@@ -50,8 +48,7 @@ class SuiteCounts:
     """In a commit's own run, these are only the failures that a test command ignores."""
 
 
-@dataclass(frozen=True, slots=True)
-class EarlierTestsCheck:
+class EarlierTestsCheck(Record):
     """Says whether a commit has weakened the tests."""
 
     outcome: EarlierTestsOutcome
@@ -83,8 +80,7 @@ class EarlierTestsCheck:
     """How many passing tests in ``before`` may go, since the issue itself or the reverted work had added them."""
 
 
-@dataclass(frozen=True, slots=True)
-class BaseComparison:
+class BaseComparison(Record):
     """What the tests of a commit without a new failure have shown beside those of its base.
 
     Each list has at most ``MAX_PROOF_ROWS`` names.
@@ -129,8 +125,7 @@ class FileFault(StrEnum):
     DEAD_LINK = "dead-link"
 
 
-@dataclass(frozen=True, slots=True)
-class BrokenFile:
+class BrokenFile(Record):
     """A fault that a file did not have before."""
 
     path: str
@@ -141,8 +136,7 @@ class BrokenFile:
     """What the parser says, the garbled word, the doubled key, or the target of the link."""
 
 
-@dataclass(frozen=True, slots=True)
-class FileCheck:
+class FileCheck(Record):
     """What the changed files show when they are held against their earlier versions. No command runs for it.
 
     Each list has at most ``MAX_PROOF_ROWS`` rows.
@@ -171,8 +165,7 @@ class CriterionStatus(StrEnum):
     CANNOT_TELL = "cannot-tell"
 
 
-@dataclass(frozen=True, slots=True)
-class CriterionAnswer:
+class CriterionAnswer(Record):
     """What a reviewer says about one criterion."""
 
     criterion: str
@@ -182,8 +175,7 @@ class CriterionAnswer:
     reason: str = ""
 
 
-@dataclass(frozen=True, slots=True)
-class ReviewObjection:
+class ReviewObjection(Record):
     """Something that should stop a merge, in a reviewer's opinion."""
 
     text: str
@@ -201,8 +193,7 @@ class ReviewFailure(StrEnum):
     """Time or money was used up."""
 
 
-@dataclass(frozen=True, slots=True)
-class ModelReview:
+class ModelReview(Record):
     """A model's opinion of one commit, or with ``failure`` the reason why there is none."""
 
     profile: str
@@ -241,8 +232,7 @@ class UnpublishedReason(StrEnum):
     """It looks written by a tool. This is the only reason that leaves a verdict as it is."""
 
 
-@dataclass(frozen=True, slots=True)
-class UnpublishedChange:
+class UnpublishedChange(Record):
     """A file that an agent has changed, and whose change is not published."""
 
     path: str
@@ -254,8 +244,7 @@ class UnpublishedChange:
         return self.reason is not UnpublishedReason.BY_PRODUCT
 
 
-@dataclass(frozen=True, slots=True)
-class NewFailures:
+class NewFailures(Record):
     """What fails with a pull request, and passes on its base. Each list has at most ``MAX_PROOF_ROWS`` names."""
 
     tests: tuple[str, ...] = ()
@@ -265,8 +254,7 @@ class NewFailures:
     """How many tests and commands there are."""
 
 
-@dataclass(frozen=True, slots=True)
-class CommitProof:
+class CommitProof(Record):
     """All that a runner found out about one commit. It travels whole from the tests to the verdict and the review."""
 
     earlier_tests: EarlierTestsCheck | None = None
@@ -338,7 +326,7 @@ def clean_record[RecordT](
         cleaned = text[: max_chars - 1] + "…" if len(text) > max_chars else text
     elif isinstance(record, tuple):
         cleaned = tuple(clean_record(row, clean, max_chars) for row in record[:MAX_PROOF_ROWS])
-    elif is_dataclass(record):
-        values = (getattr(record, field.name) for field in fields(record))
+    elif has_fields(record):
+        values = get_field_values(record).values()
         cleaned = type(cleaned)(*(clean_record(value, clean, max_chars) for value in values))
     return cast("RecordT", cleaned)

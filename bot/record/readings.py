@@ -3,7 +3,7 @@
 In a reading, a profile's agent reads scratch checkouts, publishes nothing, and answers in one file.
 """
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.record.draft import CrewFault
 
 PLANNING_KIND = "planning"
@@ -16,8 +16,7 @@ INPUT_FOLDER = "ecos-input"
 MAX_ANSWER_BYTES = 200_000
 
 
-@dataclass(frozen=True, slots=True)
-class ReadingCheckout:
+class ReadingCheckout(Record):
     """A repository whose files the agent finds in ``folder``."""
 
     repository: str
@@ -31,14 +30,12 @@ class ReadingCheckout:
         return f"{INPUT_FOLDER}/{self.folder}.diff"
 
 
-@dataclass(frozen=True, slots=True)
-class InputFile:
+class InputFile(Record):
     name: str
     text: str
 
 
-@dataclass(frozen=True, slots=True)
-class ReadingJob:
+class ReadingJob(Record):
     """What the agent of ``profile`` gets to read for the issue ``item``."""
 
     name: str
@@ -50,8 +47,7 @@ class ReadingJob:
     """All repositories whose files the readers of ``item`` may see."""
 
 
-@dataclass(frozen=True, slots=True)
-class ReadingInput:
+class ReadingInput(Record):
     """The runner's next step: to run the agent with ``prompt``, or else to find what ``texts`` quote."""
 
     number: int
@@ -59,24 +55,21 @@ class ReadingInput:
     texts: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
-class PlanningInput:
+class PlanningInput(Record):
     """One input of a planning or drafting job. It is complete, since another runner may take over at any step."""
 
     reading: ReadingJob
     step: ReadingInput
 
 
-@dataclass(frozen=True, slots=True)
-class FoundQuotes:
+class FoundQuotes(Record):
     """The words that texts share with a repository, or with ``None``, with files of the runner's machine."""
 
     repository_id: int | None
     phrases: tuple[str, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class ReadingResult:
+class ReadingResult(Record):
     """What came of the input ``number``."""
 
     number: int

@@ -1,14 +1,13 @@
 """Defines what a revert takes back in one repository."""
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId
 
 REVERT_PROFILE = "ecos-revert"
 """The script that comes with ecos, and takes merged work back."""
 
 
-@dataclass(frozen=True, slots=True)
-class MergedChange:
+class MergedChange(Record):
     """What the pull request ``number`` has brought to its base branch, by whichever method it was merged."""
 
     number: int
@@ -20,8 +19,7 @@ class MergedChange:
     """The pull requests that were merged into its own branch, and so came with it."""
 
 
-@dataclass(frozen=True, slots=True)
-class RevertTask:
+class RevertTask(Record):
     """The work of one issue of a revert."""
 
     base: str

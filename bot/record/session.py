@@ -4,7 +4,7 @@ from enum import StrEnum
 from hashlib import sha256
 from typing import NewType
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant
 
 SessionId = NewType("SessionId", str)
@@ -32,8 +32,7 @@ class NoteKind(StrEnum):
 TASK_KINDS = frozenset({NoteKind.TODO, NoteKind.DOING, NoteKind.DONE})
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class Note:
+class Note(Record, order=True):
     """A note in a session, including its text. This value is never written to the log."""
 
     at: Instant
@@ -48,8 +47,7 @@ class Note:
         return sha256(f"{self.key} {self.text}".encode()).hexdigest()[:10]
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class YjsRangeErasure:
+class YjsRangeErasure(Record, order=True):
     """A command to erase what the Yjs ``client`` wrote in the clock range [``start``, ``end``)."""
 
     client: int

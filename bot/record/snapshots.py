@@ -5,7 +5,7 @@ showed them.
 from enum import StrEnum
 from hashlib import sha256
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import (
     CommentId,
     DeliveryId,
@@ -22,8 +22,7 @@ from bot.basics.vocabulary import (
 )
 
 
-@dataclass(frozen=True, slots=True)
-class Actor:
+class Actor(Record):
     """A GitHub account with the login that it had at that time. Only ``id`` is permanent."""
 
     id: UserId
@@ -41,8 +40,7 @@ class Actor:
         return cls(UserId(-1), login, bot=login.endswith("[bot]"))
 
 
-@dataclass(frozen=True, slots=True)
-class RepositorySnapshot:
+class RepositorySnapshot(Record):
     """A repository as GitHub showed it at one time."""
 
     id: RepoId
@@ -56,11 +54,8 @@ class RepositorySnapshot:
     """False if they are turned off in its settings."""
 
 
-@dataclass(frozen=True, slots=True)
-class ItemSnapshot:
+class ItemSnapshot(Record, omit_defaults=True):  # most entries of the log have an item
     """An issue or pull request as GitHub showed it at one time."""
-
-    OMITS_DEFAULTS = True  # most entries of the log have an item
 
     id: IssueId
     kind: ItemKind
@@ -82,8 +77,7 @@ class ItemSnapshot:
 DEFAULT_PRIORITY = 2
 
 
-@dataclass(frozen=True, slots=True)
-class Marks:
+class Marks(Record):
     """The assignees and labels of an issue, and what ecos derives from its labels, its title and how it was closed."""
 
     assignees: tuple[str, ...] = ()
@@ -102,8 +96,7 @@ class Marks:
     """Whether the title is that of a standing list, like "Dependency Dashboard"."""
 
 
-@dataclass(frozen=True, slots=True)
-class Branches:
+class Branches(Record):
     """The branches of a pull request, as digests of their names, and where its change went after the merge."""
 
     base: str
@@ -164,8 +157,7 @@ def hash_branch_name(branch: str | None) -> str:
     return sha256(branch.encode("utf-8", "replace")).hexdigest()[:16] if branch else ""
 
 
-@dataclass(frozen=True, slots=True)
-class CommentSnapshot:
+class CommentSnapshot(Record):
     id: CommentId
     author: Actor
     body: TextId | None
@@ -188,8 +180,7 @@ class RunKind(StrEnum):
     STATUS = "status"
 
 
-@dataclass(frozen=True, slots=True)
-class BaseRun:
+class BaseRun(Record):
     """A result of CI on the base of a pull request. The fields are those of :class:`RunSnapshot`."""
 
     id: int
@@ -199,8 +190,7 @@ class BaseRun:
     at: Instant
 
 
-@dataclass(frozen=True, slots=True)
-class RunSnapshot:
+class RunSnapshot(Record):
     """A result of CI that passed or failed: a workflow run, a check run or a commit status.
 
     To tell which of two results is newer, compare ``number`` and then ``attempt``.
@@ -253,8 +243,7 @@ class RunSnapshot:
         return pages.get(self.kind, f"actions/runs/{self.id}")
 
 
-@dataclass(frozen=True, slots=True)
-class Source:
+class Source(Record):
     """The envelope of one delivery: its id, and the installation, the repository and the sender that it came from."""
 
     delivery: DeliveryId

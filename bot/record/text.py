@@ -7,7 +7,7 @@ erasing removes text and salt together. The salt is passed in, since this packag
 from collections.abc import Callable
 from hashlib import sha256
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId, Instant, RepoId, TextId
 
 TIME_PREFIX_BYTES = 6
@@ -22,8 +22,7 @@ _SHA256 = sha256()
 """An empty hash that is copied for each text, since OpenSSL copies one faster than it sets up a new one."""
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class Place:
+class Place(Record, order=True):
     """A location of texts: a comment, an item with all its comments, or a whole repository.
 
     For an item ``comment`` is 0, and for a repository ``number`` is 0 too. GitHub counts both from 1. A title
@@ -44,8 +43,7 @@ CREW_COMMENT_ID = CommentId(-1)
 """A pseudo comment id for the inputs and outputs of crews about an item, which include other people's words."""
 
 
-@dataclass(frozen=True, slots=True)
-class Text:
+class Text(Record):
     """A person's text with its id and salt, which goes into the side table with the log entry that refers to it."""
 
     id: TextId
@@ -75,8 +73,7 @@ def make_salt(now: Instant, random_bytes: bytes) -> bytes:
     return now.to_bytes(TIME_PREFIX_BYTES, "big") + random_bytes
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class Span:
+class Span(Record, order=True):
     """A reference to ``content[start:end]`` of a text, in code points. So the log quotes people without
     containing their words.
     """

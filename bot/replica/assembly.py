@@ -4,12 +4,12 @@ Production, the simulation and tests use the same code; they differ in the ports
 """
 
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import replace
+from copy import replace
 from enum import Enum, auto
 from functools import partial
 
 from bot.basics.errors import Misconfigured
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Duration, InstallationId, TextId
 from bot.config.policy import compute_policy_hash, describe_policy_deletions, refuse_emptied_policy
 from bot.github.pacer import Pacer
@@ -60,8 +60,7 @@ class LeaderDuty(Enum):
     EXECUTE = auto()
 
 
-@dataclass(frozen=True, slots=True)
-class App:
+class App(Record):
     """The GitHub App that a replica acts as, and the GitHub server that it uses."""
 
     id: int

@@ -1,8 +1,8 @@
 """Says which guards a change of the policy loosens."""
 
 from collections.abc import Iterator
-from dataclasses import fields
 
+from bot.basics.record import get_field_values
 from bot.basics.vocabulary import CheckLevel, Relation
 from bot.record.policy import Levels, Policy, RepositorySelection
 from bot.state.repo_settings import DEFAULT_HOLD_LABELS
@@ -44,9 +44,9 @@ def _describe_loosened_agent_rules(before: Policy, after: Policy) -> Iterator[st
     """Yield a warning for each thing that agents may do under ``after``, and could not do under ``before``."""
     old_rules = before.agent_rules
     new_rules = after.agent_rules
-    for rule in fields(old_rules):
-        if rule.name != "publish_done_note" and getattr(old_rules, rule.name) and not getattr(new_rules, rule.name):
-            yield f"`agent_rules` has no `{rule.name}` any more: agents are not bound by it now"
+    for rule, old_value in get_field_values(old_rules).items():
+        if rule != "publish_done_note" and old_value and not getattr(new_rules, rule):
+            yield f"`agent_rules` has no `{rule}` any more: agents are not bound by it now"
     if old_rules.runner_label and not new_rules.runner_label:
         yield "`agent_rules` has `label: false` now: a runner takes every ready issue of a maintainer"
     elif old_rules.runner_label and new_rules.label and new_rules.label != old_rules.runner_label:

@@ -6,7 +6,7 @@ Each function raises ``msgspec.DecodeError`` for a damaged file.
 
 import msgspec
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.record.proof import CommitProof, UnpublishedChange, UnpublishedReason
 
 

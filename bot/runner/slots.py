@@ -4,12 +4,10 @@ The bot says how many slots there are.
 """
 
 import asyncio
-import dataclasses
 import time
 from collections.abc import Sequence
 from contextlib import nullcontext, suppress
-
-from msgspec.structs import replace
+from copy import replace
 
 from bot.basics.errors import OperationFailed, Outage
 from bot.record.clients import NOT_STARTED_ENDINGS, AgentAttemptEnding
@@ -109,7 +107,7 @@ class AgentRunner:
 
     def change_profile(self, profile: AgentLaunchProfile, work_request: runs.Next) -> None:
         """Use ``profile``, and the skills and limits of ``work_request``, from the next attempt on."""
-        self._parts = dataclasses.replace(self._parts, profile=profile)
+        self._parts = replace(self._parts, profile=profile)
         self._work_request = replace(
             self._work_request, skills=work_request.skills, limits=work_request.limits, is_script=work_request.is_script
         )
@@ -304,7 +302,7 @@ class AgentRunner:
             self._stopping.set()
 
     async def _run_attempt(self, slot: int, job: runs.RunnerJob) -> None:
-        parts = dataclasses.replace(self._fallbacks.get_parts(self._parts, job.fallback), item=job.item)
+        parts = replace(self._fallbacks.get_parts(self._parts, job.fallback), item=job.item)
         profile = parts.profile
         if job.dollars_left is not None:  # The limit may come from `ecos run set`.
             self._warn_of_dollar_limit(profile, job.seconds_left)

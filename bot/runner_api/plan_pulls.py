@@ -1,17 +1,15 @@
 """Defines the pull requests of a plan, as the bot lists them for the runner's ``ecos checkout``."""
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 
 
-@dataclass(frozen=True, slots=True)
-class ListPlanPulls:
+class ListPlanPulls(Record):
     """Asks for the open and the merged pull requests of the plan, issue or pull request ``item``."""
 
     item: str
 
 
-@dataclass(frozen=True, slots=True)
-class PlanPull:
+class PlanPull(Record):
     """An open or merged pull request of a plan."""
 
     repository: str
@@ -24,8 +22,7 @@ class PlanPull:
     """The profile whose runner has made it, if one has."""
 
 
-@dataclass(frozen=True, slots=True)
-class PlanPulls:
+class PlanPulls(Record):
     """The pull requests of ``item``: the merged ones, and then the open ones in merge order."""
 
     item: str

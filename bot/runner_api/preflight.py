@@ -6,7 +6,7 @@ from hashlib import sha256
 from typing import Literal
 
 from bot.api.arguments import Arguments
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.runner_api.runs import ProfileLimits
 
 
@@ -65,8 +65,7 @@ class CommandSource(StrEnum):
     NONE = "none"
 
 
-@dataclass(frozen=True, slots=True)
-class PreflightObstacle:
+class PreflightObstacle(Record):
     """One thing that may stop the work or its merge."""
 
     problem: Problem
@@ -89,8 +88,7 @@ class PreflightObstacle:
         return self.problem in (Problem.NOT_ADOPTED, Problem.REFUSED_VARIABLE) or self.has_nothing_to_run
 
 
-@dataclass(frozen=True, slots=True)
-class PlannedAgent:
+class PlannedAgent(Record):
     """A profile that the bot knows, with the limits that are in force."""
 
     profile: str
@@ -98,24 +96,21 @@ class PlannedAgent:
     is_connected: bool
 
 
-@dataclass(frozen=True, slots=True)
-class PlannedBase:
+class PlannedBase(Record):
     """The branch of ``repository`` from which new work will start, and into which it will be merged."""
 
     repository: str
     branch: str
 
 
-@dataclass(frozen=True, slots=True)
-class PlannedReviewer:
+class PlannedReviewer(Record):
     """The profile ``reviewer`` will review the work of ``profile``."""
 
     profile: str
     reviewer: str
 
 
-@dataclass(frozen=True, slots=True)
-class CommandLines:
+class CommandLines(Record):
     """A repository's commands as a person reads and types them: each on one line, with its folder and variables."""
 
     setup: tuple[str, ...] = ()
@@ -125,8 +120,7 @@ class CommandLines:
         return sha256(ascii((self.setup, self.test)).encode()).hexdigest()
 
 
-@dataclass(frozen=True, slots=True)
-class PlannedCommands:
+class PlannedCommands(Record):
     """The commands with which a profile sets up and tests its work in a repository, without secrets."""
 
     profile: str
@@ -140,8 +134,7 @@ class PlannedCommands:
     """Whether they are those of a machine that has only an agent's token."""
 
 
-@dataclass(frozen=True, slots=True)
-class CommandChange:
+class CommandChange(Record):
     """The commands that the operator wants for ``repository``."""
 
     profile: str
@@ -161,8 +154,7 @@ class SearchRequest(Arguments, frozen=True):
     """Whether the caller takes the job itself, and shows its result."""
 
 
-@dataclass(frozen=True, slots=True)
-class CommandSearch:
+class CommandSearch(Record):
     """An agent's search for the commands of ``repository``, whose answer no person has accepted yet."""
 
     profile: str
@@ -177,8 +169,7 @@ class CommandSearch:
     """The profile's name on the machine that has answered, if that has only an agent's token."""
 
 
-@dataclass(frozen=True, slots=True)
-class ProposedCommands:
+class ProposedCommands(Record):
     """The test commands that ecos proposes for repositories that have none."""
 
     commands: dict[str, str]
@@ -204,8 +195,7 @@ class CommandOutcome(StrEnum):
     NOT_RUN = "not-run"
 
 
-@dataclass(frozen=True, slots=True)
-class CommandResult:
+class CommandResult(Record):
     """The result of one command on a base branch, without secrets."""
 
     command: str
@@ -234,8 +224,7 @@ class CommandResult:
         return has_only_failures or self.outcome is CommandOutcome.CHECKS_NOTHING
 
 
-@dataclass(frozen=True, slots=True)
-class BaseTest:
+class BaseTest(Record):
     """A run of a profile's set-up and tests on a repository's base branch."""
 
     profile: str
@@ -299,8 +288,7 @@ class BaseTest:
         )
 
 
-@dataclass(frozen=True, slots=True)
-class LaterResults:
+class LaterResults(Record):
     """What runners do or have done after the quick checks."""
 
     base_tests: tuple[BaseTest, ...] = ()
@@ -308,8 +296,7 @@ class LaterResults:
     searches: tuple[CommandSearch, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
-class Preflight:
+class Preflight(Record):
     """What will apply to the work in some repositories, and what may stop it."""
 
     repositories: tuple[str, ...] = ()

@@ -1,6 +1,8 @@
 """Defines the inputs and results of the three jobs that need a runner's machine. They never reach the log."""
 
-from bot.basics.frozen import dataclass, field
+from msgspec import field
+
+from bot.basics.record import Record
 from bot.runner_api.preflight import (
     BaseTest,
     CommandLines,
@@ -14,8 +16,7 @@ BASE_TEST_KIND = "base_test"
 COMMAND_SEARCH_KIND = "command_search"
 
 
-@dataclass(frozen=True, slots=True)
-class MachineCheckInput:
+class MachineCheckInput(Record):
     """Check the profiles, commands, rights and disk with which agents will work in ``repositories``."""
 
     repositories: tuple[str, ...]
@@ -31,8 +32,7 @@ class MachineCheckInput:
     """The base of each of ``repositories`` for which the policy names one."""
 
 
-@dataclass(frozen=True, slots=True)
-class BaseState:
+class BaseState(Record):
     """The test of a base branch, with a digest of the commit and the profile for which it holds."""
 
     test: BaseTest
@@ -41,8 +41,7 @@ class BaseState:
     """Whether a person has asked for the test itself, so that no remembered result will do."""
 
 
-@dataclass(frozen=True, slots=True)
-class MachineReport:
+class MachineReport(Record):
     """What a runner has found on its machine."""
 
     commands: tuple[PlannedCommands, ...] = ()
@@ -52,23 +51,20 @@ class MachineReport:
     """The base branches that it can test."""
 
 
-@dataclass(frozen=True, slots=True)
-class BaseTestResult:
+class BaseTestResult(Record):
     """The news about a base branch. The input of such a job is the ``BaseState`` that the bot knows."""
 
     base: BaseState | None
     """None if the profile has nothing to run there any more."""
 
 
-@dataclass(frozen=True, slots=True)
-class CommandSearchInput:
+class CommandSearchInput(Record):
     """Let the profile's agent find the commands that test ``repository``."""
 
     repository: str
 
 
-@dataclass(frozen=True, slots=True)
-class SearchResult:
+class SearchResult(Record):
     """The commands that an agent has found, with its own words, or else why it has given no answer."""
 
     lines: CommandLines = CommandLines()

@@ -1,11 +1,10 @@
 """Defines what a runner learns of the names of repositories, so that their accepted commands can follow a rename."""
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import RepoId
 
 
-@dataclass(frozen=True, slots=True)
-class RepositoryNames:
+class RepositoryNames(Record):
     """The repositories that the caller may see. Each name has its owner, and is case-folded."""
 
     current: dict[str, RepoId]

@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Callable, Collection
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Index, InstallationId, Instant, RepoId
 from bot.record.action import Action, DesiredStateAction
 from bot.state.feature_tables.silence import get_silence_end
@@ -28,8 +28,7 @@ class BacklogKind(StrEnum):
     """Causes that wait for a person's decision."""
 
 
-@dataclass(frozen=True, slots=True)
-class InstallationBacklog:
+class InstallationBacklog(Record):
     """The pending work of one kind for one installation."""
 
     what: BacklogKind

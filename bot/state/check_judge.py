@@ -7,7 +7,7 @@ The results come from GitHub (``features/pulls/merging/ci_results.py``) or from 
 from collections.abc import Iterable, Sequence
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Instant
 
 RECENT_PULLS_TO_SAMPLE = 5
@@ -43,8 +43,7 @@ def classify_conclusion(conclusion: str | None) -> CheckOutcome:
     return OUTCOME_BY_CONCLUSION.get(conclusion or "pending", CheckOutcome.UNFINISHED)
 
 
-@dataclass(frozen=True, slots=True)
-class CheckResult:
+class CheckResult(Record):
     """One workflow run, job, check run or commit status."""
 
     key: CheckKey
@@ -68,8 +67,7 @@ class CheckResult:
     """The commit on which it ran, if it was read from GitHub."""
 
 
-@dataclass(frozen=True, slots=True)
-class UnstartedChecks:
+class UnstartedChecks(Record):
     """The checks of a commit that are red since GitHub never started their jobs."""
 
     names: tuple[str, ...]
@@ -77,8 +75,7 @@ class UnstartedChecks:
     """GitHub's reason for the first of them, if ecos may read it."""
 
 
-@dataclass(frozen=True, slots=True)
-class CheckReport:
+class CheckReport(Record):
     """The judgment of the checks of one commit."""
 
     passed: tuple[CheckResult, ...] = ()

@@ -5,7 +5,9 @@ Events contain no texts of people, so the log always leads to the same events, e
 
 from collections.abc import Callable, Iterable, Mapping
 
-from bot.basics.frozen import dataclass, field
+from msgspec import field
+
+from bot.basics.record import Record
 from bot.basics.registry import Registry
 from bot.basics.vocabulary import IssueId, ItemState, RepoId
 from bot.record.link import Link
@@ -17,8 +19,7 @@ from bot.state.model import State
 Scalar = str | int | bool | None
 
 
-@dataclass(frozen=True, slots=True)
-class Change:
+class Change(Record):
     """An event at ``item``, with the conditions under which a reader gets it.
 
     It is for readers who may see the repository of ``item``, that of ``other``, and ``through``. Whether the
@@ -50,8 +51,7 @@ class Change:
         return {*item_repos, self.through or self.item.repo, *self.also}
 
 
-@dataclass(frozen=True, slots=True)
-class StateTransition:
+class StateTransition(Record):
     """A log entry that took effect, with the states before and after it."""
 
     before: State
@@ -61,8 +61,7 @@ class StateTransition:
     """The links that became confirmed, or stopped being confirmed, through the entry, sorted."""
 
 
-@dataclass(frozen=True, slots=True)
-class EventSource:
+class EventSource(Record):
     """A feature's declaration of the event types that it publishes, with the function that finds those events."""
 
     types: tuple[str, ...]

@@ -8,7 +8,7 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterator
 from operator import attrgetter
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId, Relation, RepoId, TextId
 from bot.record.fact import ItemBodyTextSeen
 from bot.record.link import Link, LinksInferred, MirrorEnd, Origin

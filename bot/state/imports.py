@@ -6,7 +6,7 @@ unlike GitHub's. A server with a user's token does the same, with ids far above 
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import DAY, FOREVER, Index, InstallationId, Instant, Permission, RepoId, UserId
 from bot.record.import_pages import ImportAdvanced, ImportBegun, Query, RelationSummary
 from bot.state import deliveries
@@ -21,8 +21,7 @@ MAX_SHORT_IMPORT_MS = 7 * DAY
 """An import of the changes of at most this period dates its links well enough."""
 
 
-@dataclass(frozen=True, slots=True)
-class ImportProgress:
+class ImportProgress(Record):
     """How far the running import of one repository has got."""
 
     since: Index
@@ -44,8 +43,7 @@ class ImportProgress:
         return {list_name for list_name, next_page in self.pages if next_page is None}
 
 
-@dataclass(frozen=True, slots=True)
-class Scan:
+class Scan(Record):
     """What ``ecos scan`` has read of one repository."""
 
     complete: Instant

@@ -6,7 +6,7 @@ Each feature declares a row for its own aspect.
 from collections.abc import Callable
 from typing import Any
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.registry import Registry, cache_until_registries_change
 from bot.basics.vocabulary import CommentId, IssueId
 from bot.record.action import Aspect
@@ -15,8 +15,7 @@ from bot.state.model import State
 from bot.state.tables import FeatureTable
 
 
-@dataclass(frozen=True, slots=True)
-class MaintainedAspect:
+class MaintainedAspect(Record):
     """A feature's declaration of something that ecos keeps up to date on items, such as a label or a comment."""
 
     aspect: Aspect

@@ -4,13 +4,13 @@ So a copy costs nothing, and an old state never changes. The docstrings give the
 and its folds make a new state from an old one.
 """
 
-import dataclasses
-from dataclasses import field, fields
-from types import MappingProxyType
+from dataclasses import dataclass, field, fields
 from typing import Any
 
-from bot.basics.frozen import dataclass
+import msgspec
+
 from bot.basics.persistent_map import Map
+from bot.basics.record import Record
 from bot.basics.registry import Registry
 from bot.basics.vocabulary import (
     DraftId,
@@ -47,8 +47,7 @@ from bot.state.pending import (
 from bot.state.table import Table, TransientTable
 
 
-@dataclass(frozen=True, slots=True)
-class Declaration:
+class Declaration(Record):
     """The record that a link was made by a command: by whom, where and when."""
 
     provenance: Provenance
@@ -58,16 +57,14 @@ class Declaration:
     """The draft that listed the link, if the command was its approval."""
 
 
-@dataclass(frozen=True, slots=True)
-class Vouch:
+class Vouch(Record):
     """The record that somebody confirms an unconfirmed mention of a link: who did, and for which texts."""
 
     provenance: Provenance
     texts: tuple[TextId, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class Account:
+class Account(Record):
     """The GitHub user or organization that an installation belongs to."""
 
     id: UserId
@@ -88,8 +85,7 @@ INITIAL_VERSION = Index(0)
 """The version of a key that no log entry has changed."""
 
 
-@dataclass(frozen=True, slots=True)
-class Absence:
+class Absence(Record):
     """A period during which a user's token could not reach a repository."""
 
     began: Instant
@@ -99,8 +95,7 @@ class Absence:
     """When the token reached the repository again, or None while it does not."""
 
 
-@dataclass(frozen=True, slots=True)
-class Repository:
+class Repository(Record):
     """What ecos knows about one repository."""
 
     snapshot: RepositorySnapshot
@@ -116,33 +111,27 @@ class Repository:
         return self.absence is not None and self.absence.ended is None
 
 
-@dataclass(frozen=True, slots=True)
-class Statement:
+class Statement(Record):
     """What one text, a description or a comment, says about links, and who wrote its current version and when.
 
     The values come from ``LinkEvidenceStated``. An edited or deleted text keeps its statement even without
     evidence, so that an older webhook does not bring the evidence back.
     """
 
-    STORED_NAMES = MappingProxyType(
-        {"written_at": "at", "is_partial": "partly", "missing_items": "missing", "states_dependency": "waits"}
-    )
-
     text: TextId | None
     provenance: Provenance
-    written_at: Instant
+    written_at: Instant = msgspec.field(name="at")
     evidence: tuple[Evidence, ...]
-    is_partial: bool = False
+    is_partial: bool = msgspec.field(default=False, name="partly")
     """Whether the text is too long, or names too many items, to count in full."""
-    missing_items: tuple[IssueId, ...] = ()
+    missing_items: tuple[IssueId, ...] = msgspec.field(default=(), name="missing")
     """The items that the text names and that do not exist yet."""
-    states_dependency: bool = False
+    states_dependency: bool = msgspec.field(default=False, name="waits")
     """Whether the text says that its item depends on something, whether or not that was found."""
     blockers: tuple[StatedBlocker, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
-class Proof:
+class Proof(Record):
     """One piece of evidence for a link: the words in one text that state it, and who wrote them."""
 
     origin: Origin
@@ -163,8 +152,7 @@ class Proof:
         return self.provenance.right.is_at_least(Permission.TRIAGE)
 
 
-@dataclass(frozen=True, slots=True)
-class LinkRecord:
+class LinkRecord(Record):
     """Everything that supports or overrules one link: texts, commands, and GitHub's own relation.
 
     Invariants: a record is kept if and only if the link is proved, declared or known from GitHub itself. The
@@ -282,7 +270,7 @@ def _create_empty_feature_tables() -> Map[str, Table[Any, Any]]:
     return Map({name: Map() for name in FEATURE_TABLE_NAMES.rows})
 
 
-@dataclasses.dataclass
+@dataclass
 class State:
     """Everything that ecos knows, as of the log entry ``applied_index``.
 

@@ -3,7 +3,7 @@
 A relation that a person made is evidence for the link. A relation that ecos made only displays the link.
 """
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, Relation, TextId
 from bot.record.link import MirrorEnd, Provenance
 
@@ -11,8 +11,7 @@ MIRRORED_RELATIONS = frozenset({Relation.PART_OF, Relation.DEPENDS_ON})
 """The relations that GitHub has too, as sub-issues and issue dependencies."""
 
 
-@dataclass(frozen=True, slots=True)
-class Native:
+class Native(Record):
     """What ecos knows about GitHub's own sub-issue or dependency relation for one link."""
 
     by: Provenance | None = None

@@ -4,7 +4,9 @@ They are frozen, and only ``fold_entry`` and its folds make them. A stored time 
 wrong clock: it does not count as recent, and nothing waits for it.
 """
 
-from bot.basics.frozen import dataclass, field
+from msgspec import field
+
+from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId, Duration, Index, Instant, IssueId, RepoId
 from bot.record.action import Action
 from bot.record.detail import Details
@@ -24,8 +26,7 @@ def is_recent(timestamp: Instant, now: Instant, window: Duration) -> bool:
     return timestamp > now - window and not is_beyond_clock_skew(timestamp, now)
 
 
-@dataclass(frozen=True, slots=True)
-class WrittenAspect:
+class WrittenAspect(Record):
     """A comment, label or section that ecos keeps up to date at an item: where it is, what it contains, and
     since when.
     """
@@ -45,8 +46,7 @@ TRANSFERRED_REPLIES_ID = CommentId(0)
 """The comment id of a :class:`PostedReply` that stands for all replies that came with a transferred issue."""
 
 
-@dataclass(frozen=True, slots=True)
-class PostedReply:
+class PostedReply(Record):
     """A reply that ecos wrote and may have to withdraw.
 
     That is so if the reply names other repositories, contains titles of items, or only explains commands that
@@ -75,16 +75,14 @@ def list_recent_replies(replies: tuple[PostedReply, ...]) -> list[PostedReply]:
     return [reply for reply in replies if not reply.is_old]
 
 
-@dataclass(frozen=True, slots=True)
-class MistakenCommands:
+class MistakenCommands(Record):
     """The digests of those commands in one comment that are mistakes."""
 
     comment: CommentId
     commands: tuple[str, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class WaitingCause:
+class WaitingCause(Record):
     """A cause, such as a webhook, that is in the log and has no decision yet."""
 
     received: Index
@@ -97,8 +95,7 @@ class WaitingCause:
     """The repository in which the cause happened, if any."""
 
 
-@dataclass(frozen=True, slots=True)
-class PendingAction:
+class PendingAction(Record):
     """An action in the outbox, with the progress of the attempts to do it.
 
     Invariant: if ``attempting`` is set, so is ``first_attempt``.
@@ -141,8 +138,7 @@ class PendingAction:
         return Instant(0) if due_at is None or is_beyond_clock_skew(self.set_at, now) else due_at
 
 
-@dataclass(frozen=True, slots=True)
-class ActionRefusal:
+class ActionRefusal(Record):
     """The record that GitHub refused an action at an item."""
 
     what: str
@@ -150,8 +146,7 @@ class ActionRefusal:
     refused: PermanentWriteRefusal
 
 
-@dataclass(frozen=True, slots=True)
-class DueErasure:
+class DueErasure(Record):
     """The record that the texts of a place must be erased, because the place is gone."""
 
     upto: Index

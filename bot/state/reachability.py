@@ -5,8 +5,8 @@ repository stays in the state as it is, until it returns or its retention time i
 sees it, and nothing is read or written there.
 """
 
-from bot.basics.frozen import replace
 from bot.basics.persistent_map import Map
+from bot.basics.record import replace
 from bot.basics.vocabulary import DAY, Duration, Index, Instant, RepoId
 from bot.record.fact import RepositoryAccessChanged
 from bot.state import graph, keys

@@ -7,7 +7,7 @@ of other owners, and none once ecos is uninstalled from its repository. The modu
 
 from collections.abc import Iterable, Iterator
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import CheckLevel, IssueId, Language, RepoId, RepoName
 from bot.record.inbound import RepositorySnapshot
 from bot.record.policy import (
@@ -27,8 +27,7 @@ from bot.state.model import State
 DEFAULT_HOLD_LABELS = ("blocked", "wontfix", "on hold", "question")
 
 
-@dataclass(frozen=True, slots=True)
-class RepoSettings:
+class RepoSettings(Record):
     """The merged settings that apply in the threads of one repository."""
 
     aliases: tuple[Alias, ...]

@@ -6,12 +6,15 @@ folding the log again, and the log is authoritative. A snapshot of another fold 
 
 from collections.abc import Mapping
 from hashlib import sha256
-from types import GenericAlias, MappingProxyType
+from types import GenericAlias
 from typing import Any
 
+from msgspec import field
+from msgspec.structs import asdict
+
 from bot.basics.errors import BrokenInvariant
-from bot.basics.frozen import dataclass
 from bot.basics.persistent_map import Map
+from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId, Index, InstallationId, Instant, IssueId, RepoId, RepoName, StateHash, Term
 from bot.record import codec
 from bot.record.action import ActionId, Aspect, Restore
@@ -41,8 +44,7 @@ type Pairs[Key, Value] = tuple[tuple[Key, Value], ...]
 """The form of a map in a snapshot: its key-value pairs, sorted by key."""
 
 
-@dataclass(frozen=True, slots=True)
-class _StoredPendingAction:
+class _StoredPendingAction(Record):
     """The form of a :class:`PendingAction` in a snapshot. It has the same fields, but its action is tagged
     with its kind.
     """
@@ -66,96 +68,59 @@ class _StoredPendingAction:
     set_at: Instant
 
 
-@dataclass(frozen=True, slots=True)
-class _StoredState:
+class _StoredState(Record):
     """The form of a :class:`State` in a snapshot. It has the same fields, with each map as sorted pairs."""
 
-    STORED_NAMES = MappingProxyType(
-        {
-            "applied_index": "applied",
-            "config_files": "files",
-            "saved_edit_count": "saved",
-            "reconciled_until": "reconciled",
-            "removed_repos": "left",
-            "deleted_installations": "uninstalled",
-            "import_changes_since": "changed",
-            "repos_by_name": "names",
-            "repos_by_former_name": "former",
-            "transferred_to": "moved",
-            "in_state_since": "since",
-            "state_changed_at": "turned",
-            "head_commits": "heads",
-            "head_reported_at": "headed",
-            "retained_links": "away",
-            "reply_times": "replies",
-            "reply_limit_noticed_at": "limited",
-            "posted_replies": "spoken",
-            "mistaken_commands": "mistaken",
-            "refused_actions": "refused",
-            "written_aspects": "own",
-            "restored_edits": "restores",
-            "body_edits": "bodies",
-            "waiting_causes": "waiting",
-            "missed_deliveries": "missed",
-            "unstarted_updates": "desired",
-            "due_erasures": "erasing",
-            "briefed_items": "briefed",
-            "daily_model_usage": "spent",
-            "write_times": "written",
-        }
-    )
-
-    applied_index: Index
+    applied_index: Index = field(name="applied")
     recorded_at: Instant
     term: Term
     policy: Policy
     policy_hash: str
-    config_files: Pairs[ConfigFileLocation, ConfigFile]
+    config_files: Pairs[ConfigFileLocation, ConfigFile] = field(name="files")
     app: AppIdentitySeen | None
     first_owner: str | None
-    saved_edit_count: int
-    reconciled_until: Instant
+    saved_edit_count: int = field(name="saved")
+    reconciled_until: Instant = field(name="reconciled")
     installations: Pairs[InstallationId, Account]
     repositories: Pairs[RepoId, Repository]
-    removed_repos: Pairs[RepoId, Index]
-    deleted_installations: Pairs[InstallationId, Index]
+    removed_repos: Pairs[RepoId, Index] = field(name="left")
+    deleted_installations: Pairs[InstallationId, Index] = field(name="uninstalled")
     imports: Pairs[RepoId, Index]
-    import_changes_since: Pairs[RepoId, Instant]
-    repos_by_name: Pairs[RepoName, RepoId]
-    repos_by_former_name: Pairs[RepoName, RepoId]
+    import_changes_since: Pairs[RepoId, Instant] = field(name="changed")
+    repos_by_name: Pairs[RepoName, RepoId] = field(name="names")
+    repos_by_former_name: Pairs[RepoName, RepoId] = field(name="former")
     items: Pairs[IssueId, ItemSnapshot]
-    transferred_to: Pairs[IssueId, IssueId]
-    in_state_since: Pairs[IssueId, Instant]
-    state_changed_at: Pairs[IssueId, Instant]
-    head_commits: Pairs[IssueId, str]
-    head_reported_at: Pairs[IssueId, Instant]
+    transferred_to: Pairs[IssueId, IssueId] = field(name="moved")
+    in_state_since: Pairs[IssueId, Instant] = field(name="since")
+    state_changed_at: Pairs[IssueId, Instant] = field(name="turned")
+    head_commits: Pairs[IssueId, str] = field(name="heads")
+    head_reported_at: Pairs[IssueId, Instant] = field(name="headed")
     statements: Pairs[Origin, Statement]
     origins_of: Pairs[IssueId, tuple[Origin, ...]]
     links: Pairs[Link, LinkRecord]
     links_of: Pairs[IssueId, tuple[Link, ...]]
-    retained_links: Pairs[Link, LinkRecord]
-    reply_times: Pairs[IssueId, tuple[Instant, ...]]
-    reply_limit_noticed_at: Pairs[IssueId, Instant]
-    posted_replies: Pairs[IssueId, tuple[PostedReply, ...]]
-    mistaken_commands: Pairs[IssueId, tuple[MistakenCommands, ...]]
-    refused_actions: Pairs[IssueId, tuple[ActionRefusal, ...]]
-    written_aspects: Pairs[tuple[IssueId, Aspect], WrittenAspect]
-    restored_edits: Pairs[IssueId, tuple[Restore, ...]]
-    body_edits: Pairs[IssueId, tuple[ItemBodyTextSeen, ...]]
-    waiting_causes: Pairs[str, WaitingCause]
-    missed_deliveries: Pairs[str, DeliveryMissed]
+    retained_links: Pairs[Link, LinkRecord] = field(name="away")
+    reply_times: Pairs[IssueId, tuple[Instant, ...]] = field(name="replies")
+    reply_limit_noticed_at: Pairs[IssueId, Instant] = field(name="limited")
+    posted_replies: Pairs[IssueId, tuple[PostedReply, ...]] = field(name="spoken")
+    mistaken_commands: Pairs[IssueId, tuple[MistakenCommands, ...]] = field(name="mistaken")
+    refused_actions: Pairs[IssueId, tuple[ActionRefusal, ...]] = field(name="refused")
+    written_aspects: Pairs[tuple[IssueId, Aspect], WrittenAspect] = field(name="own")
+    restored_edits: Pairs[IssueId, tuple[Restore, ...]] = field(name="restores")
+    body_edits: Pairs[IssueId, tuple[ItemBodyTextSeen, ...]] = field(name="bodies")
+    waiting_causes: Pairs[str, WaitingCause] = field(name="waiting")
+    missed_deliveries: Pairs[str, DeliveryMissed] = field(name="missed")
     outbox: Pairs[ActionId, _StoredPendingAction]
-    unstarted_updates: Pairs[tuple[IssueId, str], ActionId]
-    due_erasures: Pairs[Place, DueErasure]
-    briefed_items: Pairs[IssueId, tuple[IssueId, ...]]
-    daily_model_usage: tuple[int, ModelUsage]
-    write_times: Pairs[InstallationId, tuple[Instant, ...]]
+    unstarted_updates: Pairs[tuple[IssueId, str], ActionId] = field(name="desired")
+    due_erasures: Pairs[Place, DueErasure] = field(name="erasing")
+    briefed_items: Pairs[IssueId, tuple[IssueId, ...]] = field(name="briefed")
+    daily_model_usage: tuple[int, ModelUsage] = field(name="spent")
+    write_times: Pairs[InstallationId, tuple[Instant, ...]] = field(name="written")
     tables: tuple[KindTaggedJson, ...]
     versions: Pairs[str, Index]
 
 
-@dataclass(frozen=True, slots=True)
-class _VersionedState:
+class _VersionedState(Record):
     """A stored state, with the version of the fold that built it."""
 
     fold_version: int
@@ -222,11 +187,11 @@ def _get_pair_key[Key, Value](pair: tuple[Key, Value]) -> Key:
 
 
 def _encode_pending_action(pending: PendingAction) -> _StoredPendingAction:
-    values = {name: getattr(pending, name) for name in PendingAction.__slots__}
+    values = asdict(pending)
     values["action"] = codec.tag_record(pending.action)
     return _StoredPendingAction(**values)
 
 
 def _decode_pending_action(stored: _StoredPendingAction) -> PendingAction:
-    values = {name: getattr(stored, name) for name in _StoredPendingAction.__slots__}
+    values = asdict(stored)
     return PendingAction(**values | {"action": codec.untag_record(stored.action)})

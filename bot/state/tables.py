@@ -7,7 +7,7 @@ removed with it.
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from typing import Any
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.registry import Registry, cache_until_registries_change
 from bot.basics.vocabulary import Index, InstallationId, IssueId
 from bot.state import keys
@@ -16,8 +16,7 @@ from bot.state.model import State
 from bot.state.table import Table, TableView, build_table_subset
 
 
-@dataclass(frozen=True, slots=True)
-class FeatureTable[Key, Value]:
+class FeatureTable[Key, Value](Record):
     """The declaration of a table that a feature adds to the state, with the methods to read and write it."""
 
     name: str

@@ -7,7 +7,7 @@ must be allowed to see everything. What a thread may show is decided elsewhere.
 from collections import Counter
 from collections.abc import Mapping
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId, Index, Instant, IssueId, IssueRef, Relation, Term
 from bot.record import codec
 from bot.record.action import ActionId
@@ -20,8 +20,7 @@ from bot.state.maintained_aspects import find_maintained_comment
 from bot.state.model import LinkRecord, State
 
 
-@dataclass(frozen=True, slots=True)
-class LinkReason:
+class LinkReason(Record):
     """Who states or confirms a link, and where."""
 
     provenance: Provenance
@@ -30,8 +29,7 @@ class LinkReason:
     """The words at ``origin`` that state the link, or None if a command states or confirms it."""
 
 
-@dataclass(frozen=True, slots=True)
-class LinkRow:
+class LinkRow(Record):
     """A link that is in effect, as seen from one of its two items."""
 
     relation: Relation
@@ -50,8 +48,7 @@ class LinkRow:
     """Why GitHub does not show the link, if it should and does not."""
 
 
-@dataclass(frozen=True, slots=True)
-class PendingRow:
+class PendingRow(Record):
     """An action in the outbox, as a row for display."""
 
     action: ActionId
@@ -64,8 +61,7 @@ class PendingRow:
     """When the action is due, or None if it is due at once."""
 
 
-@dataclass(frozen=True, slots=True)
-class WaitingRow:
+class WaitingRow(Record):
     """A cause that has no decision yet, as a row for display."""
 
     cause: str
@@ -75,8 +71,7 @@ class WaitingRow:
     """Why the cause waits for a person, or None if it does not."""
 
 
-@dataclass(frozen=True, slots=True)
-class ItemStatus:
+class ItemStatus(Record):
     """What ``ecos status`` shows about one item: its links, and the causes and actions that are pending for it."""
 
     item: IssueId
@@ -92,8 +87,7 @@ class ItemStatus:
     """The index of the last log entry that changed anything about the item."""
 
 
-@dataclass(frozen=True, slots=True)
-class LinkCycle:
+class LinkCycle(Record):
     """A cycle of links that all have the same relation."""
 
     relation: Relation
@@ -101,8 +95,7 @@ class LinkCycle:
     """The items along the cycle. The last one is the same as the first."""
 
 
-@dataclass(frozen=True, slots=True)
-class StateOverview:
+class StateOverview(Record):
     """Summary figures for the whole state, as of the log entry ``applied``."""
 
     applied: Index

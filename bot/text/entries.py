@@ -2,7 +2,9 @@
 
 from enum import Enum, StrEnum
 
-from bot.basics.frozen import dataclass, field
+from msgspec import Struct, field
+
+from bot.basics.record import Record
 from bot.text.mentions import ItemMention
 
 
@@ -24,8 +26,7 @@ class WhereCountsAsWork(Enum):
     EVERYWHERE = "everywhere"
 
 
-@dataclass(frozen=True, slots=True)
-class OutlineEntry:
+class OutlineEntry(Record):
     """One heading, task or reference of a plan's outline. Its line is ``source[start:end]``."""
 
     kind: OutlineEntryKind
@@ -79,8 +80,7 @@ SequenceNode = int | ItemMention
 """A piece of work that a plan puts in order: the index of an entry in the outline, or the mention of an item."""
 
 
-@dataclass(frozen=True, slots=True)
-class PrecedenceConstraint:
+class PrecedenceConstraint(Record):
     """A statement, written at ``source[start:end]``, that all work in ``earlier`` comes before all work in
     ``later``.
     """
@@ -91,8 +91,7 @@ class PrecedenceConstraint:
     end: int
 
 
-@dataclass(slots=True)
-class PlanOutline:
+class PlanOutline(Struct):
     """The structure of a plan: its entries, its acceptance criteria and the order that it states."""
 
     entries: list[OutlineEntry] = field(default_factory=list)

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.text.disarm import disarm_words
 
 ISSUE_TRAILER = "Ecos-Issue"
@@ -14,8 +14,7 @@ _CLOSING_WORDS = r"\b(?:close[sd]?|fix(?:e[sd])?|resolve[sd]?)(?::\s*|\s+)\S{0,2
 _REVERTED_COMMIT = re.compile(r"^This reverts commit ([0-9a-f]{7,64})\b", re.MULTILINE)
 
 
-@dataclass(frozen=True, slots=True)
-class BranchCommit:
+class BranchCommit(Record):
     sha: str
     message: str
 

@@ -7,7 +7,7 @@ written. No repository is looked up, so a hidden item and a missing one look the
 import re
 from collections.abc import Iterable, Iterator
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import BlockKind, LinePiece, VisibleLine
 from bot.text.markdown.inline import InlineKind
@@ -25,8 +25,7 @@ _NUMBERED_WORDS = compile_lazily(
 _NUMBER_AND_SEPARATOR = compile_lazily(r"(#\d+)[/-]")
 
 
-@dataclass(frozen=True, slots=True)
-class ItemName:
+class ItemName(Record):
     """Words that name one item or several, or look as if they did. They are ``words[begin:end]``."""
 
     begin: int

@@ -9,7 +9,7 @@ from bisect import bisect_left
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Relation
 from bot.text.entries import PlanOutline
 from bot.text.markdown.document import BlockKind, MarkdownDocument, VisibleLine
@@ -43,8 +43,7 @@ MAX_EVIDENCE_CHARS = 120
 """The maximum length, in code points, of the words that are kept as proof of a statement."""
 
 
-@dataclass(frozen=True, slots=True)
-class LinkStatement:
+class LinkStatement(Record):
     """A link that a text states between its own item and a mentioned item.
 
     ``source[start:end]`` are its words: the label and the item if they are close together, and otherwise the
@@ -89,8 +88,7 @@ class LinkStatement:
         return self.keyword and (self.mention.owner is not None or self.mention.repo is None)
 
 
-@dataclass(frozen=True, slots=True)
-class UnresolvedDependency:
+class UnresolvedDependency(Record):
     """A stated dependency, written at ``source[start:end]``, that is not a valid mention of an item."""
 
     start: int
@@ -107,8 +105,7 @@ class UnresolvedDependency:
     """A number shared by dependencies that are alternatives, as in :class:`LinkStatement`."""
 
 
-@dataclass(frozen=True, slots=True)
-class ParsedLinks:
+class ParsedLinks(Record):
     """The links that one text states, and its dependencies that name no item."""
 
     claims: tuple[LinkStatement, ...] = ()

@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
-from bot.basics import frozen
+from bot.basics.record import Record, replace
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import VisibleLine
 from bot.text.relations import GrammarSettings
@@ -32,8 +32,7 @@ class ItemMention:
         return (self.owner or "").casefold(), (self.repo or "").casefold(), self.number
 
 
-@frozen.dataclass(frozen=True, slots=True)
-class MentionInLine:
+class MentionInLine(Record):
     """A mention together with its position ``line.text[begin:end]`` in the visible text of its line."""
 
     mention: ItemMention
@@ -41,8 +40,7 @@ class MentionInLine:
     end: int
 
 
-@frozen.dataclass(frozen=True, slots=True)
-class _MentionWithoutSourceSpan:
+class _MentionWithoutSourceSpan(Record):
     """The parts of an :class:`ItemMention` before its position in the source is known. It is much quicker to create."""
 
     owner: str | None
@@ -169,7 +167,7 @@ def _find_mentions_in_visible_text(line: VisibleLine, source: str, grammar: Gram
             raw_mention = _infer_repository_from_preceding_words(line, source, grammar, raw_mention)
             if line.repository and raw_mention.repo is None:
                 owner, _, repo = line.repository.rpartition("/")
-                raw_mention = frozen.replace(raw_mention, owner=owner or None, repo=repo)
+                raw_mention = replace(raw_mention, owner=owner or None, repo=repo)
             previous_end = raw_mention.end
             yield MentionInLine(
                 _build_mention(raw_mention, *line.to_source_span(raw_mention.begin, raw_mention.end)),
@@ -194,7 +192,7 @@ def _infer_repository_from_preceding_words(
     name = line.read_inline_code(match.start(), source) if match["name"] == "\x01" else match["name"]
     if name.casefold() not in grammar.aliases:
         return raw_mention
-    return frozen.replace(raw_mention, repo=name, begin=match.start())
+    return replace(raw_mention, repo=name, begin=match.start())
 
 
 def _is_mention_uninterrupted_by_markup(

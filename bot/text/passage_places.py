@@ -3,7 +3,7 @@
 from collections.abc import Collection, Iterable, Sequence
 from difflib import SequenceMatcher
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.text.entries import OutlineEntryKind
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.blocks import LINE_END
@@ -25,8 +25,7 @@ _CLOSING_REMARK = compile_lazily(r"\([^()]*\)[*_]?\s*\Z")
 """Matches what a roll-up adds to the words of a task, such as "(gap)"."""
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class PassagePlace:
+class PassagePlace(Record, order=True):
     """A task or a block of a description, which is written at ``source[start:end]``."""
 
     start: int

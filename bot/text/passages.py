@@ -7,13 +7,13 @@ since a design document states aims and settings there.
 import re
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
+from copy import replace
 from functools import cache
 from textwrap import wrap
 
 from markdown_it import MarkdownIt
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.text.entries import OutlineEntry, OutlineEntryKind
 from bot.text.hidden_text import blank_hidden_text
 from bot.text.lazy_pattern import compile_lazily
@@ -37,8 +37,7 @@ _HTML_TAG = compile_lazily(r"<[^<>]*>")
 _BOX_DRAWING = compile_lazily("[\u2500-\u25ff]+")
 
 
-@dataclass(frozen=True, slots=True)
-class PlanPassage:
+class PlanPassage(Record):
     """One entry of a plan's outline, or one paragraph, plain list entry, table row or block of code."""
 
     words: str
@@ -53,8 +52,7 @@ class PlanPassage:
     """The offset in the text at which the passage's entry, or its first line, begins."""
 
 
-@dataclass(frozen=True, slots=True)
-class TextBlock:
+class TextBlock(Record):
     """A block of Markdown that has words, and no other block inside."""
 
     lines: range

@@ -10,13 +10,12 @@ from collections.abc import Container, Iterable, Mapping
 from functools import cache
 from types import MappingProxyType
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Relation
 from bot.text.lazy_pattern import compile_lazily
 
 
-@dataclass(frozen=True, slots=True)
-class DirectedRelation:
+class DirectedRelation(Record):
     """The meaning of a word such as "blocks": a relation and its direction."""
 
     relation: Relation
@@ -24,8 +23,7 @@ class DirectedRelation:
     """Whether the direction is reversed, so that the mentioned item has the relation to the item that mentions it."""
 
 
-@dataclass(frozen=True, slots=True)
-class GrammarSettings:
+class GrammarSettings(Record):
     """The settings that affect how a text is parsed: relation words, repository aliases, hosts and the App's name."""
 
     words: Mapping[str, DirectedRelation]

@@ -5,7 +5,7 @@ A wrong pair would hide open work, so all words of the shorter text must occur i
 
 import re
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.relations import normalize_words
 from bot.text.words import extract_keywords
@@ -33,8 +33,7 @@ _DIFFERENT_TASK_KEYWORDS = frozenset(
 """Keywords such as "test" or "docs", which turn a title into a different task on the same subject."""
 
 
-@dataclass(frozen=True, slots=True)
-class ComparableTitle:
+class ComparableTitle(Record):
     """A line of a plan or the title of an issue, prepared for comparison."""
 
     text: str

@@ -12,7 +12,7 @@ from hashlib import sha256
 from itertools import chain
 
 from bot.basics.errors import UserMistake
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.blocks import (
     MAX_PARSED_LINES,
@@ -36,8 +36,7 @@ class SectionPlacementError(UserMistake):
     """Raised when a section cannot be placed in a body, either at all or with the given content."""
 
 
-@dataclass(frozen=True, slots=True)
-class SectionContent:
+class SectionContent(Record):
     """The current content of a section, and whether somebody has edited it."""
 
     content: str
@@ -50,8 +49,7 @@ _MarkerToken = tuple[str, int, str]
 """What both markers of a section contain: the section's name, its number of lines, and the digest of these lines."""
 
 
-@dataclass(frozen=True, slots=True)
-class _SectionMarker:
+class _SectionMarker(Record):
     """The opening or closing marker of a section, at ``body[start:end]``."""
 
     start: int
@@ -60,8 +58,7 @@ class _SectionMarker:
     token: _MarkerToken
 
 
-@dataclass(frozen=True, slots=True)
-class _LocatedSection:
+class _LocatedSection(Record):
     """A section that was found at ``body[start:end]``."""
 
     start: int

@@ -4,7 +4,9 @@ import re
 from collections.abc import Mapping
 from enum import Enum, auto
 
-from bot.basics.frozen import dataclass, field
+from msgspec import field
+
+from bot.basics.record import Record
 from bot.toolchains.project_command import Command
 
 
@@ -20,8 +22,7 @@ class CheckKind(Enum):
     """Whatever the project gathers under a name such as ``check``."""
 
 
-@dataclass(frozen=True, slots=True)
-class Check:
+class Check(Record):
     """A command that a project could be tested with. It is proposed if it is harmless, and no other one runs it."""
 
     kind: CheckKind
@@ -34,8 +35,7 @@ class Check:
     """The environment variables that only this command gets."""
 
 
-@dataclass(frozen=True, slots=True)
-class ToolSource:
+class ToolSource(Record):
     """What a task needs, besides the project's set-up, to find a tool in the version that the project states."""
 
     options: Command = ()
@@ -43,8 +43,7 @@ class ToolSource:
     setup: tuple[Command, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
-class Proposal:
+class Proposal(Record):
     """The commands that a row proposes for one project."""
 
     setup: tuple[Command, ...] = ()

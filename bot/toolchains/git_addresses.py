@@ -2,7 +2,7 @@
 
 import re
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 
 GIT_ONLY_HOST = "github.com."
 """A spelling of github.com that package managers do not know, so that they leave its repositories to git."""
@@ -15,8 +15,7 @@ _ADDRESS_PATTERN = re.compile(
 )
 
 
-@dataclass(frozen=True, slots=True)
-class GitAddress:
+class GitAddress(Record):
     """Where a repository is, in lower case. All ways to write one address give equal values."""
 
     host: str

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterable
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 
 Command = tuple[str, ...]
 """A program and its arguments."""
@@ -12,8 +12,7 @@ _SHELL_PROGRAM = re.compile(r"cd|source|export|set|\.|\w+=.*|[^/\\]* .*|[-$].*|"
 _SHELL_OPERATOR = re.compile(r"[|&<]|\d?>\S*|\S*(?:&&|\|\|)\S*|\S+;")
 
 
-@dataclass(frozen=True, slots=True)
-class ProjectCommand:
+class ProjectCommand(Record):
     """A command that sets up or tests one project of a repository."""
 
     words: Command

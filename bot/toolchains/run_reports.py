@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Callable, Collection, Iterable, Sequence
-from dataclasses import replace
+from copy import replace
 from itertools import pairwise
 
 from bot.toolchains.suite_calls import READERS, find_suite_call

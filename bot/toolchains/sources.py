@@ -8,7 +8,7 @@ import posixpath
 import re
 from collections.abc import Iterable
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.toolchains.project_command import Command
 from bot.toolchains.toolchain import ProjectFiles
 
@@ -18,8 +18,7 @@ NAMESAKE_WARNING = "A registry's package of the same name may be a stranger's."
 _ADDRESS = re.compile(r"""\b(?:https?|file)://[^\s"'`,;\]]+""")
 
 
-@dataclass(frozen=True, slots=True)
-class Source:
+class Source(Record):
     """An index, a registry, an address or an override from which a library takes packages."""
 
     place: str

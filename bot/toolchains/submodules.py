@@ -3,7 +3,7 @@
 import re
 from collections.abc import Callable, Collection
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import PinKind
 from bot.toolchains.checks import Proposal
 from bot.toolchains.git_addresses import parse_git_address
@@ -18,8 +18,7 @@ _SETTING_PATTERN = re.compile(
 _PATH_PATTERN = re.compile(r"\.?\w[\w .+@-]*(?:/\.?\w[\w .+@-]*)*")
 
 
-@dataclass(frozen=True, slots=True)
-class Submodule:
+class Submodule(Record):
     """One section of ``.gitmodules``."""
 
     path: str

@@ -1,7 +1,7 @@
 """The table of toolchains, and the questions that concern all its rows."""
 
 from collections.abc import Iterable, Sequence
-from dataclasses import replace
+from copy import replace
 from fnmatch import fnmatchcase
 from pathlib import PurePath
 

@@ -5,7 +5,9 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from pathlib import PurePath
 from urllib.parse import quote
 
-from bot.basics.frozen import dataclass, field
+from msgspec import field
+
+from bot.basics.record import Record
 from bot.basics.vocabulary import PinKind
 from bot.toolchains.checks import Proposal
 from bot.toolchains.project_command import Command
@@ -22,8 +24,7 @@ REFUSAL_EXIT_CODE = 78
 """The code with which a command of a move says that only a person can move the pins."""
 
 
-@dataclass(frozen=True, slots=True)
-class ProjectFiles:
+class ProjectFiles(Record):
     """The files of one commit that toolchains read. Anybody may have written them, so they may be malformed."""
 
     names: Collection[str] = ()
@@ -36,8 +37,7 @@ class ProjectFiles:
     """The path of each file, at any depth."""
 
 
-@dataclass(frozen=True, slots=True)
-class Library:
+class Library(Record):
     """Another repository, which a project may pin."""
 
     repository: str
@@ -47,8 +47,7 @@ class Library:
     """For a link, the texts in which it may name a source: those of ``select_source_files``, and its set-up."""
 
 
-@dataclass(frozen=True, slots=True)
-class Pin:
+class Pin(Record):
     """The version or commit of a library that a project's manifest or lock file names."""
 
     toolchain: str
@@ -65,8 +64,7 @@ class Pin:
     """Whether only another stand-in requires the package, so that the project's own files have nothing to move."""
 
 
-@dataclass(frozen=True, slots=True)
-class StandIn:
+class StandIn(Record):
     """A sibling that takes the place of a pinned package."""
 
     pin: Pin
@@ -83,8 +81,7 @@ class StandIn:
         return ProjectFiles(texts={path.removeprefix(prefix): texts[path] for path in texts if path.startswith(prefix)})
 
 
-@dataclass(frozen=True, slots=True)
-class LinkRequest:
+class LinkRequest(Record):
     """A working tree in which siblings are to stand in for pinned packages."""
 
     tree: PurePath
@@ -99,8 +96,7 @@ class LinkRequest:
     """
 
 
-@dataclass(frozen=True, slots=True)
-class Build:
+class Build(Record):
     """What leaves the archive of one stand-in at ``locate_build``, in a checkout that has no packages installed.
 
     It names no path of the working tree, since equal builds of one commit share their archive.
@@ -113,8 +109,7 @@ class Build:
     """The other stand-ins that it is built against. Their archives are at ``locate_build``."""
 
 
-@dataclass(frozen=True, slots=True)
-class Link:
+class Link(Record):
     """What lets siblings stand in for packages, without a change to any tracked file."""
 
     files: Mapping[str, str] = field(default_factory=dict)
@@ -133,8 +128,7 @@ class Link:
     """Whether a library names a source that the project may lack, so that the commands may refuse the link."""
 
 
-@dataclass(frozen=True, slots=True)
-class MoveTarget:
+class MoveTarget(Record):
     """Where one pin is to go."""
 
     pin: Pin
@@ -150,8 +144,7 @@ class MoveTarget:
     """For a local build, the name of the folder beside the working tree that has the library's files."""
 
 
-@dataclass(frozen=True, slots=True)
-class MoveRequest:
+class MoveRequest(Record):
     """A fresh checkout, in which no set-up has run, and all its pins of one toolchain that are to move."""
 
     tree: PurePath
@@ -165,8 +158,7 @@ class MoveRequest:
     """Whether the local builds go among the project's files, since its users set it up in a clone of their own."""
 
 
-@dataclass(frozen=True, slots=True)
-class PinMove:
+class PinMove(Record):
     """What moves the pins of a request together."""
 
     edits: Mapping[str, str] = field(default_factory=dict)
@@ -186,8 +178,7 @@ class PinMove:
     """Which bound of the project excludes a target, and how to raise it. If it is set, nothing moves."""
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class ResolvedPackage:
+class ResolvedPackage(Record, order=True):
     """One version of a package that a lock file, an exported file or a git requirement names."""
 
     name: str

@@ -4,7 +4,7 @@ import posixpath
 import re
 from collections import defaultdict, deque
 from collections.abc import Iterable, Iterator
-from dataclasses import replace
+from copy import replace
 from fnmatch import fnmatchcase
 from itertools import pairwise
 

@@ -4,7 +4,7 @@ from collections.abc import Collection
 from ipaddress import IPv6Network
 from typing import Protocol
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 
 SocketAddress = tuple[str, int | None] | None
 """Address and port of one end of a connection, as ASGI has them."""
@@ -23,8 +23,7 @@ class ResourceUse(Protocol):
     def size(self) -> int: ...
 
 
-@dataclass(frozen=True, slots=True)
-class ClientQuota:
+class ClientQuota(Record):
     """A limit on the total size of the resources that clients hold."""
 
     in_all: int

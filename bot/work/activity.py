@@ -6,7 +6,7 @@ Every list of plans is sorted by this.
 from collections.abc import Iterable, Iterator, Mapping
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import DAY, Instant, IssueId
 from bot.record.snapshots import ItemSnapshot
 from bot.state.feature_tables.activity import get_last_activity_time
@@ -34,8 +34,7 @@ class PlanLiveness(StrEnum):
     CLOSED = "closed"
 
 
-@dataclass(frozen=True, slots=True)
-class PlanActivity:
+class PlanActivity(Record):
     """How active a plan is, and when it last made progress or got new work."""
 
     liveness: PlanLiveness

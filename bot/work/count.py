@@ -4,7 +4,7 @@ The count is only for showing. It may rest on the titles of pull requests and on
 closes or hands out work asks ``plan`` instead.
 """
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import IssueId
 from bot.record.fact import PlanEntry
 from bot.work.plan import (
@@ -22,8 +22,7 @@ from bot.work.status import WorkModel
 from bot.work.suggestions import find_wholes, is_work_of, list_model_links
 
 
-@dataclass(frozen=True, slots=True)
-class PlanCount:
+class PlanCount(Record):
     """The pieces that count towards a plan's progress, and the work that is shown beside them."""
 
     pieces: tuple[Piece, ...]

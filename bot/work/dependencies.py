@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, ItemKind, Relation, RepoId
 from bot.record.link import Link, Origin
 from bot.record.text import Span
@@ -21,8 +21,7 @@ from bot.work.references import (
 )
 
 
-@dataclass(frozen=True, slots=True)
-class Dependency:
+class Dependency(Record):
     """The dependency of one item on another, with the link that is the evidence for it."""
 
     of: IssueId

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from functools import partial
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, Relation, RepoId
 from bot.record.link import Link
 from bot.state.events import StateTransition
@@ -30,8 +30,7 @@ For unresolved references, the item whose texts have them stands in for the bloc
 RepoSet = frozenset[RepoId]
 
 
-@dataclass(frozen=True, slots=True)
-class BlockingChange:
+class BlockingChange(Record):
     """The beginning or end of one way in which ``blocker`` blocks ``item``, for viewers who see all of ``repos``."""
 
     item: IssueId
@@ -54,8 +53,7 @@ class BlockingChange:
         return tuple(sorted(groups, key=sorted)) if all(groups) else None
 
 
-@dataclass(frozen=True, slots=True)
-class BecameReady:
+class BecameReady(Record):
     """The change that makes ``item`` ready, for viewers who see all of ``repos`` and no whole group of
     ``unless_all``.
     """
@@ -67,8 +65,7 @@ class BecameReady:
     unless_all: tuple[RepoSet, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class WorkTransition:
+class WorkTransition(Record):
     """The model of work before and after one log entry, for a viewer who sees everything."""
 
     before: WorkModel

@@ -4,7 +4,9 @@ from collections import defaultdict
 from collections.abc import Callable, Mapping
 from typing import Protocol
 
-from bot.basics.frozen import dataclass, field, replace
+from msgspec import Struct, field
+
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, ItemKind, RepoId
 from bot.record.fact import PlanEntry
 from bot.record.link import Link, Origin
@@ -21,8 +23,7 @@ from bot.work.endings import is_dropped
 from bot.work.neighbours import Neighbours
 
 
-@dataclass(slots=True)
-class PlanEntryListing:
+class PlanEntryListing(Struct):
     """The entries of one plan's description as they count for a viewer, with indexes by item."""
 
     entries: list[PlanEntry] = field(default_factory=list)

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterable, Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import RepoId, UserId
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.consent import RequestWait, WorkRequest
@@ -10,8 +10,7 @@ from bot.state.feature_tables.consent import RequestWait, WorkRequest
 MayWrite = Callable[[UserId, RepoId], bool]
 
 
-@dataclass(frozen=True, slots=True)
-class NamedPeople:
+class NamedPeople(Record):
     """The people whom the user of a runner has named. The operator is always among them."""
 
     account: Actor | None = None

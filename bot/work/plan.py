@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Iterator, Mapping
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, ItemKind, Relation
 from bot.record.fact import PlanEntry
 from bot.record.link import Origin
@@ -17,8 +17,7 @@ from bot.work.status import WorkModel
 from bot.work.suggestions import list_model_links
 
 
-@dataclass(frozen=True, slots=True)
-class Piece:
+class Piece(Record):
     """One unit of a plan's work: an entry of its description, or a linked item."""
 
     items: tuple[IssueId, ...]
@@ -34,8 +33,7 @@ class Piece:
         return self.entry is not None and not self.items and not self.entry.unresolved
 
 
-@dataclass(frozen=True, slots=True)
-class PlanProgress:
+class PlanProgress(Record):
     """The pieces of a plan with their statuses, and its acceptance criteria."""
 
     pieces: tuple[Piece, ...]

@@ -4,7 +4,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from functools import cache
 from itertools import islice
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId, ItemKind, ItemState, RepoId
 from bot.record.snapshots import DEFAULT_PRIORITY, ItemSnapshot
 from bot.state.cycles import find_strongly_connected_components
@@ -25,8 +25,7 @@ IDLE_AFTER_DAYS = 365
 """An item ranks as idle once it has had no activity for more than this many days."""
 
 
-@dataclass(frozen=True, slots=True)
-class RankedItem:
+class RankedItem(Record):
     """A ready item with the figures that decide how soon it should be started."""
 
     item: IssueId
@@ -51,8 +50,7 @@ class RankedItem:
         return *self.get_urgency_key(), self.idle, self.created, self.item.repo, self.item.number
 
 
-@dataclass(frozen=True, slots=True)
-class ItemsByStatus:
+class ItemsByStatus(Record):
     """Open items, divided into the ranked ready ones and all others."""
 
     ready: Sequence[RankedItem]
@@ -79,8 +77,7 @@ class ItemsByStatus:
         }
 
 
-@dataclass(frozen=True, slots=True)
-class ItemFilter:
+class ItemFilter(Record):
     """A filter that selects items by repository and labels."""
 
     repos: Collection[RepoId] | None = None

@@ -5,7 +5,7 @@ An item with several reasons has the first status, in the order of ``WorkStatus`
 
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId
 from bot.record.text import Span
 from bot.state.feature_tables.claims import TakenReason
@@ -149,8 +149,7 @@ class RedoTarget(StrEnum):
     """A task or another passage of a plan."""
 
 
-@dataclass(frozen=True, slots=True)
-class StatusReason:
+class StatusReason(Record):
     """One reason for an item's status, with the details that are needed to explain it."""
 
     why: ReasonKind
@@ -176,8 +175,7 @@ class StatusReason:
     """What another pull request must be for to take the place of the reverted item."""
 
 
-@dataclass(frozen=True, slots=True)
-class ExplainedStatus:
+class ExplainedStatus(Record):
     """The status of an item together with the reasons for it."""
 
     status: WorkStatus

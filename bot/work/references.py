@@ -6,7 +6,7 @@ is done.
 
 from collections.abc import Callable, Iterable, Iterator
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId, Permission, RepoId, Visibility
 from bot.record.link import MAX_BLOCKERS_PER_TEXT, Origin
 from bot.record.text import Span
@@ -17,8 +17,7 @@ from bot.work.graph import Graph
 from bot.work.reasons import ReasonKind, StatusReason
 
 
-@dataclass(frozen=True, slots=True)
-class BlockerReference:
+class BlockerReference(Record):
     """A passage of text that says that an item waits for something, which some viewers cannot resolve to an item."""
 
     of: IssueId

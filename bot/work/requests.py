@@ -5,7 +5,7 @@
 
 from collections.abc import Iterable, Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Instant, IssueId
 from bot.record.link import Provenance
 from bot.record.snapshots import Actor

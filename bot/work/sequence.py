@@ -4,7 +4,9 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Protocol
 
-from bot.basics.frozen import dataclass, field
+from msgspec import field
+
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, Permission, RepoId
 from bot.record.fact import PlanEntry, PlanOrderingSide
 from bot.record.link import Link, Origin
@@ -17,8 +19,7 @@ SequenceNode = IssueId | int
 """A node in a plan's order: an item, or the position of an entry that has no item."""
 
 
-@dataclass(frozen=True, slots=True)
-class PlanSequenceEvidence:
+class PlanSequenceEvidence(Record):
     """The evidence that a plan puts one item before another."""
 
     link: Link
@@ -27,8 +28,7 @@ class PlanSequenceEvidence:
     """The words of the plan that state the order."""
 
 
-@dataclass(frozen=True, slots=True)
-class PlanSequence:
+class PlanSequence(Record):
     """The order of a plan's parts: which parts come right before and right after each of them."""
 
     predecessors: dict[IssueId, dict[IssueId, PlanSequenceEvidence]] = field(default_factory=dict)

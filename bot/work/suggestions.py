@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, ItemKind
 from bot.state.feature_tables.approvals import APPROVALS
 from bot.state.feature_tables.plans import PASSAGE_WORK

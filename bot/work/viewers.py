@@ -6,7 +6,7 @@ viewers who do not see them.
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.work.references import BlockerReference
 
@@ -14,8 +14,7 @@ MAX_VIEWER_GROUPS = 64
 """The maximum number of groups of viewers for one item. The groups that see the most repositories come first."""
 
 
-@dataclass(frozen=True, slots=True)
-class ViewerGroup:
+class ViewerGroup(Record):
     """The viewers who see all repositories in ``seen``, and none of those in ``unseen``."""
 
     seen: frozenset[RepoId] = frozenset()

@@ -23,7 +23,7 @@ from bot.api.rpc.server import MAX_NON_WORKER_BODY_BYTES, RpcEndpoint
 from bot.api.rpc.version_guard import VersionGuard
 from bot.api.server import get_socket_url, open_listening_socket
 from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Duration
 from bot.messaging.group import ReplicaGroup
 from bot.messaging.jsonrpc import FORBIDDEN, INTERNAL_ERROR, MAX_DEADLINE_MS

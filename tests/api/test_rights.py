@@ -14,7 +14,7 @@ from bot.api.operation import CallerRight, HandlerParts, Operation
 from bot.api.rpc.server import has_right
 from bot.app.operations import OPERATIONS
 from bot.basics.errors import Outage, UserMistake
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, Permission, Relation
 from bot.features.agents.runs.service.agent_callers import build_agent_caller
 from bot.features.agents.runs.service.handlers import _build_issue_scoped_caller, _find_attempts_by_token

@@ -1,6 +1,6 @@
 """A terminal gets a cause once, however many repositories, commands and attempts it stops."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.cli.agents.run_screen import print_event
 from bot.cli.plans.approval import _show_preflight

@@ -4,7 +4,7 @@ import asyncio
 import shutil
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
-from dataclasses import replace
+from copy import replace
 from ipaddress import ip_address
 from itertools import product
 from pathlib import Path

@@ -1,7 +1,7 @@
 """Tests that a PBFT replica approves only what its ledger can store."""
 
 from collections.abc import Sequence
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 import pytest

@@ -3,7 +3,7 @@
 import asyncio
 import selectors
 from collections.abc import Awaitable, Callable
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 import pytest

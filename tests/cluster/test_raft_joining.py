@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, Term
 from bot.cluster.raft.engine import RaftEngine
 from bot.cluster.raft.journal import to_replica_id

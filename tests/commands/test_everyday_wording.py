@@ -5,7 +5,7 @@ import unicodedata
 import click
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import TextId
 from bot.cli.main import ecos
 from bot.commands.catalogue import list_command_specs, map_spellings_to_names

@@ -1,7 +1,7 @@
 """Tests that the crews' environment variables become settings, or an error that names the variable."""
 
 import os
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 import pytest

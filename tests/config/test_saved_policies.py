@@ -2,7 +2,7 @@
 with the reason.
 """
 
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 import pytest

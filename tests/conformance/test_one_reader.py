@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import DeliveryId, TextId, Visibility
 from bot.github import listing, reader
 from bot.github.objects import GHOST, NOBODY

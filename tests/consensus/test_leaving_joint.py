@@ -3,7 +3,7 @@
 Otherwise the leader would propose that entry again forever.
 """
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

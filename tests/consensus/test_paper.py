@@ -2,7 +2,7 @@
 Practice" (2014).
 """
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

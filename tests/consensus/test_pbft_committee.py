@@ -1,6 +1,6 @@
 """Tests PBFT quorum sizes, and what an Ed25519 signature, a certificate and a proof of equivocation cover."""
 
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 import pytest

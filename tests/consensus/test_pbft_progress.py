@@ -4,7 +4,7 @@ Byzantine replicas have.
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.consensus.pbft import messages as m
 from bot.consensus.pbft.messages import Phase
 from bot.consensus.pbft.options import Options

@@ -1,7 +1,8 @@
 """Runs the commands of etcd/raft's interaction tests on our Raft nodes, and renders the results in etcd's format."""
 
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 
 from bot.basics.vocabulary import Index, Term
 from bot.consensus.quorum import JointMajority, MajorityQuorum, NodeId

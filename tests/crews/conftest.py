@@ -6,7 +6,8 @@ A test that needs its own supervisor with CrewAI runs in `make test-long`.
 
 import asyncio
 from collections.abc import Iterator
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 from pathlib import Path
 
 import pytest

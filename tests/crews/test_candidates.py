@@ -1,6 +1,6 @@
 """What the agents of a crew get of the items that a search has found, and what their sentences may say of them."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import ItemState
 from bot.crews.answers import Part

@@ -1,7 +1,7 @@
 """Tests a crew of two agents, in which the reviewer judges the pairs that the matcher found."""
 
 import json
-from dataclasses import replace
+from copy import replace
 from functools import partial
 from pathlib import Path
 

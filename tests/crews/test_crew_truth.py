@@ -1,7 +1,7 @@
 """Runs real CrewAI with a fake model that compares words, on labelled plans and on plans with prompt injections."""
 
 from collections.abc import Callable
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

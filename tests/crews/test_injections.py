@@ -1,7 +1,7 @@
 """Tests that injected text in a brief produces no active markup in the draft and changes no finding."""
 
 import re
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """Tests each rule that derives findings from a plan, its linked work and the pairs between them."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

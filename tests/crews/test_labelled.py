@@ -5,7 +5,7 @@ words alone.
 import re
 from collections import Counter
 from collections.abc import Iterable
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 import pytest

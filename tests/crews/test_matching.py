@@ -1,6 +1,6 @@
 """Tests each rule by which word similarity pairs work with plan items."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 from hypothesis import given

@@ -1,7 +1,7 @@
 """Tests that an API key or password that the provider echoes is never shown, stored or recorded."""
 
 import json
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,7 @@
 """The data block of a prompt parses back in full, cannot be closed by issue text, and contains no hidden text."""
 
 import json
-from dataclasses import replace
+from copy import replace
 
 import pytest
 from hypothesis import given

@@ -1,7 +1,7 @@
 """Real CrewAI calls a fake model provider that succeeds or fails in many ways. Every crew run ends and reports why."""
 
 import json
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

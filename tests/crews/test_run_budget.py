@@ -1,6 +1,6 @@
 """The budget of a crew's run lets no call begin that it does not cover."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

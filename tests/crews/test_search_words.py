@@ -1,7 +1,7 @@
 """The step in which a model writes search words for a plan."""
 
 import json
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,7 +1,7 @@
 """Which of a model's sentences may be shown, and which stay after a review or a division into chunks."""
 
 import json
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """A proposed split, and its form as a browser without JavaScript sends it."""
 
-from dataclasses import replace
+from copy import replace
 from html.parser import HTMLParser
 
 import httpx2

@@ -1,6 +1,6 @@
 """A plan with weeks of history, from which the dashboard makes a forecast."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import DAY, Instant, IssueId, ItemState, Relation
 from bot.dashboard.forecast import Forecast, forecast_completion

@@ -1,6 +1,6 @@
 """Plays the nights that a person most often reviews, with realistic texts and code, and reads their reviews."""
 
-from dataclasses import replace
+from copy import replace
 from html.parser import HTMLParser
 
 from bot.basics.vocabulary import RepoName

@@ -1,6 +1,7 @@
 """Plays a whole night of agents in the process: ``Visitor(night := play_night(), "anna").html(night.path)``."""
 
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import RepoId
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs

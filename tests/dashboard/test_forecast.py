@@ -1,7 +1,7 @@
 """Completion forecasts: what moves the dates, when no date is given, and how past forecasts are scored."""
 
 import subprocess
-from dataclasses import replace
+from copy import replace
 from itertools import pairwise
 from pathlib import Path
 

@@ -1,7 +1,7 @@
 """The home page: what needs a person's attention, and the order of the plans."""
 
 import re
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 import pytest

@@ -1,7 +1,7 @@
 """What the dashboard shows on a laptop: its menu, its home page and its times."""
 
 import re
-from dataclasses import replace
+from copy import replace
 from datetime import datetime
 
 import pytest

@@ -1,7 +1,7 @@
 """The pages of agents, sessions, activity, deliveries, queues and replicas."""
 
 import re
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

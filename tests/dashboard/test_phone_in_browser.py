@@ -1,6 +1,6 @@
 """The pages of a plan with many findings and long names, on a phone. The measurements are in phone.mjs."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

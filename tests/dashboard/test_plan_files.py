@@ -1,7 +1,7 @@
 """The list of plan files, and how it follows pushes. anna is an admin, and rita may only read public repositories."""
 
 import re
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

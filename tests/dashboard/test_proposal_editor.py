@@ -1,7 +1,7 @@
 """A split is edited, revised and approved on the dashboard, and nothing that was typed gets lost."""
 
 import re
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

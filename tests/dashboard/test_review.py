@@ -1,6 +1,6 @@
 """The page on which a plan is reviewed. anna may write, tom may triage, and rita only reads what is public."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

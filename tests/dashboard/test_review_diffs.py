@@ -1,7 +1,7 @@
 """Reading the diffs of a review: folds, marked words, viewed files, new changes, and diffs on pages of their own."""
 
 import re
-from dataclasses import replace
+from copy import replace
 from html import unescape
 
 import pytest

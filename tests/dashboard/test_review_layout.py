@@ -1,7 +1,7 @@
 """A review says each fact once, folds what passed, and opens the work as it is now."""
 
 import re
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

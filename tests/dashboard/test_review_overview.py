@@ -1,7 +1,7 @@
 """The first screen of a review says whether one can merge, and a merge then does as it said."""
 
 import re
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

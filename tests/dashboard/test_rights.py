@@ -1,7 +1,7 @@
 """What a visitor of the dashboard sees, and which role each form needs."""
 
-import dataclasses
 from contextlib import suppress
+from copy import replace
 from types import SimpleNamespace
 from unittest.mock import AsyncMock, Mock
 
@@ -9,7 +9,6 @@ import pytest
 from starlette.requests import Request as Http
 
 from bot.basics.errors import UserMistake
-from bot.basics.frozen import replace
 from bot.basics.vocabulary import HOUR, Permission, Relation, RepoName
 from bot.config.dashboard import AnonymousAccess, DashboardSettings
 from bot.dashboard import actions
@@ -295,9 +294,7 @@ async def test_merge_form_needs_write_rights_and_only_an_operator_turns_merging_
     viewer, parts = await build_viewer(ANNA, {API: role}, state, operators=operators, **OPEN_TO_ALL)
     path = {"owner": "acme", "repo": "api", "number": 1}
     with pytest.raises(outcome):
-        await merging.PAGES[0].action(
-            viewer, Request(dataclasses.replace(parts, policy_file="ecos.yml"), path, {}, {"do": button})
-        )
+        await merging.PAGES[0].action(viewer, Request(replace(parts, policy_file="ecos.yml"), path, {}, {"do": button}))
 
 
 FOUND = CommandSearch("coder", "acme/api", lines=CommandLines(test=("make test",)))
@@ -316,7 +313,7 @@ async def press_command_button(form, found=FOUND, **settings):
     """Send ``form`` as Anna, who reads only ``API``, and return the service of ``ecos up`` that got it."""
     viewer, parts = await build_viewer(ANNA, {API: "read"}, **{"operators": ("anna",)} | settings)
     service = AsyncMock(base_tests=Mock(), **{"handle_search.return_value": (found,)})
-    await handle_command_buttons(viewer, Request(dataclasses.replace(parts, preflight=service), {}, {}, form))
+    await handle_command_buttons(viewer, Request(replace(parts, preflight=service), {}, {}, form))
     return service
 
 
@@ -351,7 +348,7 @@ async def test_operator_changes_no_commands_of_a_repository_that_is_hidden_from_
 async def test_preflight_is_only_for_an_operator_and_only_of_what_they_see(settings, checked):
     viewer, parts = await build_viewer(ANNA, {API: "admin"}, **settings)
     check_work = AsyncMock(return_value=SimpleNamespace(repositories=()))
-    await describe_preflight(viewer, None, dataclasses.replace(parts, preflight=SimpleNamespace(check_work=check_work)))
+    await describe_preflight(viewer, None, replace(parts, preflight=SimpleNamespace(check_work=check_work)))
     assert [call.args[0].sees for call in check_work.call_args_list] == checked
 
 

@@ -1,7 +1,7 @@
 """The pages of runs, and their forms. In WAZAA, anna is admin, tom may triage and rita may read."""
 
 import re
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """Track, Split and Run, the page of an issue, and the first steps. anna is the operator, and tom may triage."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

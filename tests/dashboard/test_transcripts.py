@@ -1,7 +1,7 @@
 """The transcript of an issue, from a runner's calls to its page. In WAZAA, anna is admin and tom may triage."""
 
 import os
-from dataclasses import replace
+from copy import replace
 
 import pytest
 from msgspec import structs

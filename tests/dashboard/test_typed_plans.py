@@ -1,7 +1,7 @@
 """The box that takes a sentence or a pasted plan. anna is an admin, and rita may only read public repositories."""
 
 import asyncio
-from dataclasses import replace
+from copy import replace
 from html import escape
 
 import pytest

@@ -1,7 +1,7 @@
 """A runner's proof reaches the terminal, the JSON, the review page, the pull request and the list of a merge."""
 
 import re
-from dataclasses import replace
+from copy import replace
 
 import pytest
 from markdown_it import MarkdownIt

@@ -3,7 +3,7 @@
 import asyncio
 import re
 from base64 import urlsafe_b64decode
-from dataclasses import replace
+from copy import replace
 from hashlib import sha256
 from pathlib import Path
 from typing import Any

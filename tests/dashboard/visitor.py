@@ -1,7 +1,7 @@
 """Fetches pages through the real application, without sockets: ``Visitor(harness, "anna").json("/")``."""
 
 import re
-from dataclasses import replace
+from copy import replace
 from html import unescape
 from typing import Any
 

@@ -1,6 +1,5 @@
 """An example feature: ``/ecos salute`` greets an issue or pull request, and the reply says how often it was greeted."""
 
-from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Index, Instant, IssueId, Permission
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import format_item_argument
@@ -28,7 +27,6 @@ SALUTES = FeatureTable("salutes", IssueId, int)
 """For each item, how often people saluted to it."""
 
 
-@dataclass(frozen=True, slots=True)
 class Salute(Command):
     """The command ``/ecos salute``."""
 

@@ -5,7 +5,7 @@ The checks of the fault tests must find each of these bugs.
 
 import asyncio
 from collections.abc import Callable
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 from bot.cluster.raft.engine import RaftEngine

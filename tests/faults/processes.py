@@ -7,7 +7,8 @@ import signal
 from asyncio.subprocess import PIPE
 from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 from itertools import count
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,8 @@
 """Each command, fact and message is registered in every registry that needs it, by the core or by a feature."""
 
 from collections import Counter
-from dataclasses import fields
+
+from msgspec.structs import fields
 
 from bot.basics.registry import Registry
 from bot.commands.catalogue import list_command_specs

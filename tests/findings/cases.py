@@ -1,7 +1,7 @@
 """Has one case for each kind of finding: what a runner or a person does to bring it about."""
 
 import asyncio
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import Language, Permission, RepoName
 from bot.crews.port import Finished

@@ -1,7 +1,7 @@
 """A night of a runner's work on a plan, with the proofs that the test chooses."""
 
 import re
-from dataclasses import replace
+from copy import replace
 
 from bot.cli.client.ledger import LedgerView
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS

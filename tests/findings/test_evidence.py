@@ -1,6 +1,6 @@
 """The evidence of a warning reaches only those who may read the code, and fits into a comment."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """The merge's list and the review give one answer on whether the plan's reviewer objects, and to which commits."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

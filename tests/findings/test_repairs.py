@@ -1,6 +1,6 @@
 """The agent of a repair gets the findings that the person saw, each with its origin."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.findings.marks import enclose_verdict, find_unedited_verdict
 from bot.findings.stored import has_untested_commits, list_issue_findings
 from bot.record.codec import encode_document

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Language
 from bot.findings.command_results import split_checking_commands, word_command_results
 from bot.findings.finding import decide_verdict

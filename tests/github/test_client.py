@@ -2,7 +2,7 @@ import asyncio
 import json
 import logging
 import socket
-from dataclasses import replace
+from copy import replace
 from typing import Literal
 
 import pytest

@@ -4,7 +4,7 @@ The matrix of all actions under all faults is in ``tests/promises``.
 """
 
 from collections.abc import Coroutine
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 import pytest

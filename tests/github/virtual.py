@@ -4,7 +4,8 @@ Only what the log would know about the action survives a crash.
 """
 
 from collections.abc import Coroutine, Generator
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 from functools import cache
 from types import coroutine
 from typing import Any

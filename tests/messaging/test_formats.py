@@ -16,7 +16,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.basics.errors import UserMistake
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Instant
 from bot.features.agents.claims.offers import Offer, OfferSet, StaffingChanged
 from bot.features.agents.claims.paths import ClaimPaths, PathsReported, digest_path

@@ -3,7 +3,7 @@
 import pytest
 from starlette.requests import Request
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.messaging.tokens import OPERATOR_GRANT, TokenManager, hash_token
 from bot.record.clients import ApiTokenAddedOrRevoked, ApiTokenGrant
 from bot.webhooks.request_body import BodyRefused

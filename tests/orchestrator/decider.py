@@ -2,7 +2,8 @@
 have answered.
 """
 
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 
 from bot.basics.vocabulary import (
     CommentId,

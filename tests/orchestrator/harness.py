@@ -2,7 +2,7 @@
 
 import sys
 from collections.abc import Callable
-from dataclasses import replace
+from copy import replace
 from types import FrameType
 from typing import Any
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import HOUR, CheckLevel, ItemKind, ItemState, Permission, Relation
 from bot.features.agents.claims.hold_facts import AnswerSubmitted
 from bot.features.agents.claims.holds.answers import track_answers

@@ -1,6 +1,6 @@
 """An answer that cannot change is asked for only once in a while."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

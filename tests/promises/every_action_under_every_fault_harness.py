@@ -1,7 +1,8 @@
 """The cases for injecting faults into writes: each builds one kind of action, and reads its effect on GitHub."""
 
 from collections.abc import Callable
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from functools import partial
 from typing import Any
 

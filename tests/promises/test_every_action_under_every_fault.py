@@ -5,7 +5,7 @@ a case.
 """
 
 import os
-from dataclasses import replace
+from copy import replace
 from itertools import count
 from types import ModuleType
 

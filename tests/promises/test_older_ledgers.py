@@ -6,7 +6,7 @@ import sqlite3
 import tarfile
 from collections.abc import Iterable
 from contextlib import closing
-from dataclasses import replace
+from copy import replace
 from functools import partial
 from pathlib import Path
 from typing import Any

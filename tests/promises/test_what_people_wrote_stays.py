@@ -8,7 +8,8 @@ plan's lines may tick boxes and append numbers, and a proposal's title may repla
 import re
 from collections.abc import Callable, Iterator
 from contextlib import suppress
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 from itertools import product
 from typing import Any
 

@@ -4,7 +4,8 @@ It shares no code with ecos.
 """
 
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 LOGIN_BY_HOLDER = {"toms": "tom", "@tom": "tom", "@anna": "anna"}
 MAINTAINER = "anna"

@@ -1,6 +1,7 @@
 """Generates and plays people's activity in open and hidden repositories."""
 
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from typing import Any
 
 from hypothesis import strategies as st

@@ -6,7 +6,8 @@ never looks at ecos.
 
 import json
 from collections.abc import Collection, Iterator
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 
 from bot.basics.vocabulary import Permission, Visibility
 from bot.config.document import Entry

@@ -4,7 +4,7 @@ import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, Relation, RepoId
 from bot.messaging.events.event import FeedEvent
 from bot.messaging.events.record import EventRecord

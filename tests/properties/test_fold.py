@@ -1,6 +1,6 @@
 """Properties of the fold, which applies log entries to the state, over any log that ecos could have written."""
 
-from dataclasses import replace
+from copy import replace
 from itertools import permutations
 
 import pytest

@@ -7,7 +7,7 @@ callers are told and what GitHub shows, and never reads the state.
 import asyncio
 import re
 from contextlib import suppress
-from dataclasses import replace
+from copy import replace
 from random import Random
 from typing import Any
 

@@ -8,7 +8,8 @@ Operators see figures of the whole installation, so their own pages are only sea
 import re
 from collections.abc import Callable, Iterator
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from html import unescape
 from random import Random
 from typing import Any

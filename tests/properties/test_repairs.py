@@ -4,7 +4,8 @@ The reference model shares no code with ecos.
 """
 
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from random import Random
 
 import pytest

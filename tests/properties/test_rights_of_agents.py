@@ -5,7 +5,7 @@ hidden, and from then on the worlds differ in what the agent may not see.
 """
 
 from contextlib import suppress
-from dataclasses import replace
+from copy import replace
 from random import Random
 from typing import Any
 

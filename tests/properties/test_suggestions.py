@@ -1,11 +1,11 @@
 """Hidden items change no suggestion, and neither a suggestion nor a model's link makes ecos act."""
 
-from dataclasses import astuple
 from functools import cache
 
 import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
+from msgspec.structs import astuple
 
 from bot.features.pulls.merging.request.selection import find_open_pulls
 from bot.lab.sandbox import acts

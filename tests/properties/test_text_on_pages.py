@@ -8,7 +8,7 @@ from xml.etree import ElementTree as ET
 import pytest
 from pycrdt import Doc, Text
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, Language
 from bot.dashboard import render
 from bot.dashboard.actions import FORM_HANDLERS

@@ -4,7 +4,7 @@ After each step of a random sequence, what ecos shows is compared with a referen
 """
 
 import re
-from dataclasses import replace
+from copy import replace
 
 import pytest
 from hypothesis import example, given

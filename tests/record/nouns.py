@@ -3,7 +3,8 @@
 The values are derived from the dataclasses, so a new field or kind needs no change here.
 """
 
-from dataclasses import fields, is_dataclass
+import inspect
+from dataclasses import is_dataclass
 from enum import Enum
 from functools import cache
 from types import NoneType, UnionType
@@ -11,6 +12,7 @@ from typing import Any, Union, get_args, get_origin, get_type_hints
 
 from hypothesis import strategies as st
 
+from bot.basics.record import Record
 from bot.features.feature_list import register_features
 from bot.record.action import Action, Actions
 from bot.record.detail import Details, FeatureDetail
@@ -54,12 +56,15 @@ def build_value_strategy(value_type: Any) -> st.SearchStrategy[Any]:
         return st.tuples(*map(build_value_strategy, items))
     if isinstance(value_type, type) and issubclass(value_type, Enum):
         return st.sampled_from(list(value_type))
-    assert is_dataclass(value_type), f"the record holds a {value_type}: say how to draw one"
-    assert isinstance(value_type, type)
-    hints = get_type_hints(value_type)
-    return st.builds(
-        value_type, **{field.name: build_value_strategy(hints[field.name]) for field in fields(value_type)}
+    assert issubclass(value_type, Record) or is_dataclass(value_type), (
+        f"the record holds a {value_type}: say how to draw one"
     )
+    hints = get_type_hints(value_type)
+    return st.builds(value_type, **{name: build_value_strategy(hints[name]) for name in _list_field_names(value_type)})
+
+
+def _list_field_names(value_type: Any) -> list[str]:
+    return list(inspect.signature(value_type).parameters)
 
 
 def build_filled_value(value_type: Any) -> Any:
@@ -82,4 +87,4 @@ def build_filled_value(value_type: Any) -> Any:
     if issubclass(value_type, Enum):
         return next(iter(value_type))
     hints = get_type_hints(value_type)
-    return value_type(**{field.name: build_filled_value(hints[field.name]) for field in fields(value_type)})
+    return value_type(**{name: build_filled_value(hints[name]) for name in _list_field_names(value_type)})

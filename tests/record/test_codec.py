@@ -7,15 +7,15 @@ import os
 import re
 import subprocess
 import sys
-from dataclasses import fields, replace
+from copy import replace
 from pathlib import Path
 from typing import Any, get_args
 
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
+from msgspec.structs import fields
 
-from bot.basics import frozen
 from bot.basics.errors import BrokenInvariant
 from bot.basics.vocabulary import CommentId, Index, Instant, IssueId, ReplicaId, RepoId, Term, TextId
 from bot.features.plans.drafts.facts import DraftEditedByPerson, ProposalSeen, SectionEnd, SectionEnded
@@ -117,9 +117,7 @@ def test_feature_specific_fields_of_old_entries_decode_as_details() -> None:
         RelationPresenceSeen(True),
         DraftEditedByPerson(TextId("words")),
         MissingAppPermissions(("words",), ("words",)),
-        frozen.replace(
-            build_filled_value(ProposalSeen), listed_items=(), trimmed=None, engine=None, gaps=None, answers=()
-        ),
+        replace(build_filled_value(ProposalSeen), listed_items=(), trimmed=None, engine=None, gaps=None, answers=()),
     )
 
 

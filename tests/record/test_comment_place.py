@@ -1,6 +1,6 @@
 """A replay decodes only the location of a received comment, and leaves all other entries to the full codec."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

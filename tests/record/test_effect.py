@@ -3,7 +3,7 @@
 It leaves other versions and corrupt entries to the full codec.
 """
 
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 import pytest

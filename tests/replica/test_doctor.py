@@ -1,6 +1,6 @@
 """``/ecos doctor`` reports the permissions and events that the App's installation lacks."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,7 +1,5 @@
 """A change of the policy that loosens a guard is warned of, and the opposite change is not."""
 
-from dataclasses import fields
-
 import pytest
 
 from bot.record.policy import Policy
@@ -49,7 +47,7 @@ def test_only_the_change_to_the_looser_policy_is_warned_of(strict: dict, loose: 
 
 def test_each_key_of_the_policy_is_watched_or_known_to_be_no_guard() -> None:
     pairs = [(build_test_policy(**strict), build_test_policy(**loose)) for strict, loose in LOOSENINGS]
-    keys = {field.name for field in fields(Policy)}
+    keys = set(Policy.__struct_fields__)
     watched = {key for key in keys if any(getattr(strict, key) != getattr(loose, key) for strict, loose in pairs)}
 
     assert keys - watched == NO_GUARDS | WARNED_OF_BOTH_WAYS

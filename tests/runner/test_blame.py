@@ -3,10 +3,9 @@
 The agents are shell scripts.
 """
 
-import dataclasses
+from copy import replace
 
 import pytest
-from msgspec.structs import replace
 
 from bot.basics.vocabulary import RepoName
 from bot.lab.runs.lab import PROFILE, USER
@@ -172,7 +171,7 @@ async def test_base_branch_recheck_works_without_a_clone_and_after_default_branc
 @long
 async def test_unreadable_repository_is_reported_once_when_its_base_branch_is_rechecked(machine):
     events = []
-    watch = BaseBranchWatcher(dataclasses.replace(machine.parts, report=events.append), "laptop")
+    watch = BaseBranchWatcher(replace(machine.parts, report=events.append), "laptop")
     gone = runs.WaitingRepository(name="shop/gone", faults=1, is_due=True)
     assert not await watch.retry_bases([gone, gone])
     assert ["your token cannot read it" in event.detail for event in events] == [True]

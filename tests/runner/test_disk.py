@@ -4,7 +4,7 @@ import asyncio
 import os
 import shutil
 from contextlib import suppress
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 from types import SimpleNamespace
 

@@ -3,7 +3,7 @@
 import gzip
 import json
 from contextlib import aclosing, asynccontextmanager
-from dataclasses import replace
+from copy import replace
 
 import httpx2
 import pytest

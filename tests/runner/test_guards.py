@@ -1,7 +1,7 @@
 """An attempt spends and pushes only what the bot allows. The attempts run in this process, which keeps them quick."""
 
 import asyncio
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 import pytest

@@ -1,11 +1,10 @@
 """Right before a merge, a runner tests its result with real git, unless the same files have passed already."""
 
 import asyncio
-import dataclasses
 import json
+from copy import replace
 
 import pytest
-from msgspec.structs import replace
 
 from bot.basics.errors import Misconfigured, UserMistake
 from bot.cli.agents.local_jobs import LocalJobs
@@ -281,8 +280,8 @@ async def test_branches_that_must_be_up_to_date_get_their_base_and_their_pin(tmp
     async with open_morning(tmp_path, SubmoduleKit) as morning:
         world = morning.lab.stage.world
         repositories = world.store.repositories
-        strict = {key: dataclasses.replace(repo, is_strict=True) for key, repo in repositories.items()}
-        world.store = dataclasses.replace(world.store, repositories=repositories.update(strict))
+        strict = {key: replace(repo, is_strict=True) for key, repo in repositories.items()}
+        world.store = replace(world.store, repositories=repositories.update(strict))
         await morning.run_once()
         for repository in ("api", "web"):
             await morning.push(repository, {"notes": ""})

@@ -2,7 +2,7 @@
 
 import asyncio
 import json
-from dataclasses import replace
+from copy import replace
 
 import pytest
 from msgspec import structs

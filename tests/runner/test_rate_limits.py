@@ -1,7 +1,7 @@
 """A runner whose pull request "was submitted too quickly" waits, says so, and calls no person."""
 
 import asyncio
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,7 @@
 """A script's result is computed from the base, and one new commit gives the pull request exactly that result."""
 
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 import pytest
 

@@ -1,7 +1,7 @@
 """A profile with ``script: true`` runs once for each issue, on clean files."""
 
 import json
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

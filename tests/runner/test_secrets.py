@@ -3,7 +3,7 @@
 import json
 import sys
 from contextlib import closing
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 import pytest

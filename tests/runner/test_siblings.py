@@ -1,7 +1,7 @@
 """The copies of other repositories beside a workspace."""
 
 import subprocess
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

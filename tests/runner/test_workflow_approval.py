@@ -2,7 +2,7 @@
 
 import re
 import sys
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,7 +1,7 @@
 """Without the scope ``workflow``, GitHub takes only those workflows that one of its branches has."""
 
 import shlex
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """Builds a small state by hand, so that a pure rule can be tested without a log or a replica."""
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import (
     DAY,
     HOUR,

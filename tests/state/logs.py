@@ -4,7 +4,8 @@ The logs use so few repositories, items and texts that their entries often conce
 """
 
 from collections.abc import Callable
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 
 from hypothesis import strategies as st
 

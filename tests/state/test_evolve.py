@@ -1,6 +1,6 @@
 """Example-based tests of how log entries are folded into the state, for cases that a property test would obscure."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import RepoId, RepoName, UserId, Visibility
 from bot.record.inbound import RepositorySnapshot
 from bot.record.policy import Policy

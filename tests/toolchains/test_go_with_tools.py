@@ -1,6 +1,6 @@
 """The harder links and moves of Go, with the real tool."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

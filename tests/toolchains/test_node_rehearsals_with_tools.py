@@ -2,7 +2,7 @@
 
 import json
 import shutil
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

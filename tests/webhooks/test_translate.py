@@ -1,7 +1,7 @@
 """Tests of translating GitHub's webhook payloads into the inbound events of ecos."""
 
 from calendar import timegm
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 import pytest

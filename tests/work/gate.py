@@ -2,7 +2,7 @@
 installed ecos.
 """
 
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 from bot.basics.vocabulary import RepoName

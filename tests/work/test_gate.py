@@ -4,7 +4,7 @@ resolved and done.
 
 import json
 import random
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -7,7 +7,7 @@ import random
 import re
 from collections import Counter
 from contextlib import suppress
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 import pytest

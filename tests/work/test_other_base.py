@@ -1,6 +1,6 @@
 """Work is done once it is in the base that the policy names, and ecos closes the issues that GitHub leaves open."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

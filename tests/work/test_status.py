@@ -1,6 +1,6 @@
 """The status of an item in each situation, and what people and agents are told of it."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

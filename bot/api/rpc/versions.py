@@ -8,7 +8,7 @@ from contextlib import suppress
 from packaging.version import InvalidVersion, Version
 
 from bot import __version__
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 
 VERSION_MEMBER = "ecos"
 """The member of a JSON-RPC request that has the client's version. The response to such a request has the bot's."""
@@ -29,8 +29,7 @@ _TERMINAL_METHODS = frozenset(
 """The methods among those of runners with which a person watches and steers. They hand out no work."""
 
 
-@dataclass(frozen=True, slots=True)
-class Client:
+class Client(Record):
     """A runner or worker that has called."""
 
     kind: str

@@ -7,7 +7,7 @@ from pathlib import Path
 import apsw
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.config.folder import (
     find_ledger_to_read,
     get_app_key_path,
@@ -21,8 +21,7 @@ from bot.system.files import replace_file, sync_to_disk
 from bot.system.private_files import ensure_private_file
 
 
-@dataclass(frozen=True, slots=True)
-class CompanionFile:
+class CompanionFile(Record):
     """A file that a backup saves beside the copy of the ledger."""
 
     what: str

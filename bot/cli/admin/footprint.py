@@ -4,7 +4,8 @@ The state knows the objects that ecos keeps up to date. All others are found by 
 """
 
 from collections.abc import Iterator
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 
 from bot.basics.vocabulary import CommentId, Index, IssueId, Relation
 from bot.features.agents.claims.discoveries.filing import FileIssue

@@ -4,7 +4,7 @@ import click
 
 from bot.api.arguments import NameArguments, TokenRow
 from bot.app.operations import ADD_TOKEN, LIST_TOKENS, REVOKE_TOKEN
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.cli.operations import register_operation_subcommand
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.output.markdown import show_table

@@ -3,7 +3,7 @@
 import click
 
 from bot.api.arguments import NameArguments
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.cli.agents.agent_setup import setup_command
 from bot.cli.operations import register_operation_subcommand
 from bot.cli.output.formatting import print_safe_text

@@ -2,11 +2,12 @@
 
 import re
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import asdict, dataclass
+from dataclasses import dataclass
 from typing import Any
 
 import click
 from click.core import ParameterSource
+from msgspec.structs import asdict
 
 from bot.api.arguments import JsonObject
 from bot.basics.vocabulary import AssignmentAlgorithm

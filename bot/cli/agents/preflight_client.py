@@ -2,7 +2,7 @@
 
 import asyncio
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.errors import EcosError
 from bot.cli.agents.local_jobs import LocalJobs

@@ -1,7 +1,7 @@
 """The command ``ecos team``, which shows and sets the skills and capacity of agents and people."""
 
 from collections.abc import Mapping
-from dataclasses import replace
+from copy import replace
 
 import click
 

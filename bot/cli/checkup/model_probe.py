@@ -4,7 +4,7 @@ The question contains no text of any repository.
 """
 
 import asyncio
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import DraftId, FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
 from bot.cli.checkup.diagnosis import Diagnosis, report_ok, report_warning

@@ -12,15 +12,14 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from bot.basics.errors import Outage, UserMistake
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.cli.client.local_bot import read_bot_address, read_terminal_token
 
 REQUEST_TIMEOUT_SECONDS = 40.0
 """The time to wait for the bot's answer. It is longer than the bot itself waits for a decision."""
 
 
-@dataclass(frozen=True, slots=True)
-class BotResponse:
+class BotResponse(Record):
     status_code: int
     text: str
 

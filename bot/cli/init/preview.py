@@ -1,7 +1,8 @@
 """Previews what ecos would write on GitHub under a new policy, using the same texts as the server."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from bot.basics.vocabulary import IssueRef
 from bot.cli.client.ledger import LedgerView

@@ -1,7 +1,6 @@
 """``ecos setup``: makes the GitHub App in the browser, and writes its key and the settings into the data folder."""
 
 import asyncio
-import dataclasses
 import os
 import re
 import socket
@@ -9,6 +8,7 @@ import sys
 import webbrowser
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
+from copy import replace
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -136,8 +136,8 @@ def setup_command(terminal: Terminal, /, **chosen: Any) -> None:
             "changed: name another folder in ECOS_DATA_DIR, or replace the App with --replace"
         )
     dashboard_url, dashboard_settings = _plan_dashboard(options, environment)
-    planned = dataclasses.replace(_plan_app(options, settings), dashboard=dashboard_url)
-    planned = dataclasses.replace(planned, kind=_fetch_owner_kind(planned), may_merge=choose_merging(options.merge))
+    planned = replace(_plan_app(options, settings), dashboard=dashboard_url)
+    planned = replace(planned, kind=_fetch_owner_kind(planned), may_merge=choose_merging(options.merge))
     needs_policy = not existing_files and first_policy.needs_first_policy(settings)
     propose_updates = needs_policy and choose_updates(options.propose_updates)
     if (reason := explain_why_public(planned.owners, options.org)) and not options.public:

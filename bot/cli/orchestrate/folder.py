@@ -9,7 +9,7 @@ import shutil
 import socket
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, closing, contextmanager, suppress
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 from bot.app.wiring import open_ledger

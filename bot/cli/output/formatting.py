@@ -4,7 +4,6 @@ import json
 import re
 import sys
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import fields, is_dataclass
 from datetime import UTC, datetime
 from enum import Enum
 from pathlib import PurePath
@@ -13,6 +12,7 @@ from typing import Any
 import click
 
 from bot.basics.persistent_map import Map
+from bot.basics.record import get_field_values, has_fields
 from bot.basics.vocabulary import DAY, HOUR, Instant, IssueRef, Permission, RepoName
 from bot.cli.output.times import localize_times
 from bot.config.plain_text import strip_quotes
@@ -172,7 +172,7 @@ def to_json_value(value: Any) -> Any:
             return {str(to_json_value(key)): to_json_value(element) for key, element in value.items()}
         case tuple() | list():
             return [to_json_value(element) for element in value]
-        case _ if is_dataclass(value):
-            return {field.name: to_json_value(getattr(value, field.name)) for field in fields(value)}
+        case _ if has_fields(value):
+            return to_json_value(get_field_values(value))
         case _:
             return value

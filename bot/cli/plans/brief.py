@@ -1,7 +1,7 @@
 """``ecos brief``: prints at most seven lines on what needs a person's attention. It changes nothing."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
+from copy import replace
 from typing import TypedDict
 
 import click

@@ -1,7 +1,7 @@
 """``ecos check``: works out what the checks of a pull request say, reading GitHub with any token and no App."""
 
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
+from copy import replace
 from functools import cache
 from time import sleep
 

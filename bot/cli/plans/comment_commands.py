@@ -6,7 +6,7 @@ the bot.
 
 import re
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
+from copy import replace
 from functools import partial
 from typing import Any
 

@@ -4,10 +4,11 @@ import time
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import AbstractContextManager, closing, nullcontext
-from dataclasses import asdict, replace
+from copy import replace
 from functools import partial
 
 import click
+from msgspec import to_builtins
 
 from bot.basics.errors import Outage, UserMistake
 from bot.cli.agents.local_jobs import do_own_jobs
@@ -409,13 +410,13 @@ def _show_outcome(
     result = {
         "ok": is_complete,
         "item": merge_list.item,
-        "pull_requests": [asdict(row) for row in requested],
-        "left_out": [asdict(row) for row in merge_list.left_out],
-        "warnings": [asdict(row) for row in merge_list.warnings],
+        "pull_requests": [to_builtins(row) for row in requested],
+        "left_out": [to_builtins(row) for row in merge_list.left_out],
+        "warnings": [to_builtins(row) for row in merge_list.warnings],
         "waits_for_runner": final_state.waits_for_runner,
         "message": message,
-        "summary": asdict(final_state.summary) if final_state.summary else None,
-        "next_step": asdict(next_step) if next_step else None,
+        "summary": to_builtins(final_state.summary) if final_state.summary else None,
+        "next_step": to_builtins(next_step) if next_step else None,
     }
     lines = [message, *describe_summary(final_state)]
     if has_unreadable or len(requested) > MAX_DETAILED_PULLS:

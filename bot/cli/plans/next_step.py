@@ -1,7 +1,7 @@
 """Words the next step of an item for ``ecos plan``, ``ecos status`` and the end of ``ecos merge``."""
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import IssueId
 from bot.cli.client.ledger import LedgerView, open_ledger_view

@@ -1,7 +1,7 @@
 """Prints ``ecos plan`` for a person: where the plan is, the next step, a line for each issue, and all doubts."""
 
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import Language
 from bot.cli.client.ledger import LedgerView

@@ -4,7 +4,8 @@ It first says what would be written, and asks for confirmation.
 """
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from bot.cli.client.checkout import find_github_host
 from bot.cli.client.ledger import open_ledger_view

@@ -6,7 +6,7 @@ repository, the text becomes one issue for an agent, so the checks of an approva
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import replace
+from copy import replace
 
 import click
 

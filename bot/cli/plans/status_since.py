@@ -1,6 +1,6 @@
 """``ecos status --since``: says for each plan what was finished, what is new, what is blocked, and what comes next."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import Instant

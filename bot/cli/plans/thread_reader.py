@@ -7,7 +7,8 @@ names it.
 import os
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 
 from bot.basics.vocabulary import (
     CheckLevel,

@@ -1,7 +1,7 @@
 """Shows whose turn it is at an issue, or at the pieces of a plan, for ``ecos status`` and ``ecos why``."""
 
 from collections.abc import Iterator
-from dataclasses import replace
+from copy import replace
 from typing import TypedDict
 
 from bot.basics.vocabulary import IssueId

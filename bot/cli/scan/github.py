@@ -5,7 +5,7 @@ A failure that a few retries do not cure ends the scan, with one line on its cau
 
 import asyncio
 import re
-from dataclasses import replace
+from copy import replace
 from urllib.parse import urlsplit
 
 from bot.basics.errors import BrokenInvariant, Outage

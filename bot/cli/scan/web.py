@@ -7,7 +7,8 @@ import asyncio
 import secrets
 import threading
 import webbrowser
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from typing import Any, cast
 
 from bot.api.server import HttpServer, get_socket_url, open_listening_socket
@@ -15,7 +16,7 @@ from bot.basics.vocabulary import Instant, RepoId
 from bot.cli.client.ledger import LedgerView
 from bot.cli.output.formatting import print_safe_text
 from bot.config.dashboard import PORT_VARIABLE, AnonymousAccess, DashboardSettings
-from bot.dashboard.page import BotParts
+from bot.dashboard.page import BotParts, Page
 from bot.dashboard.pages import agents, ecosystem, home, issues, masters, plan_files, related, search
 from bot.dashboard.review import page as review
 from bot.dashboard.runs import pages as run_pages
@@ -57,6 +58,7 @@ async def serve_scan_dashboard(ledger: LedgerView, port: int, path: str) -> None
     parts = _LedgerOnlyParts(absent, absent, absent, ledger.pages_base_url, found=ledger)
     settings = DashboardSettings(port, LOOPBACK, open=AnonymousAccess.EVERYTHING)
     dashboard = Dashboard(settings, parts, secrets.token_bytes(32))
+    linked_pages: tuple[Page[Any], ...] = (agents.PAGES[0], *run_pages.PAGES)
     dashboard.pages = (
         *home.PAGES,
         *ecosystem.PAGES,
@@ -67,7 +69,7 @@ async def serve_scan_dashboard(ledger: LedgerView, port: int, path: str) -> None
         *search.PAGES,
         *related.PAGES,
         # These get no menu entry, and are served only because other pages link to them.
-        *(replace(page, menu=None) for page in (agents.PAGES[0], *run_pages.PAGES)),
+        *(replace(page, menu=None) for page in linked_pages),
     )
     server = HttpServer(dashboard)
     with open_listening_socket(LOOPBACK, port, PORT_VARIABLE) as listener:

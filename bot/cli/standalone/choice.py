@@ -1,7 +1,8 @@
 """Decides whether the running bot gets an ``ecos docs`` command, or the draft is written without a bot."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from enum import Enum, auto
 from itertools import pairwise
 

@@ -3,7 +3,7 @@
 import asyncio
 from collections.abc import Callable, Coroutine
 from contextlib import AsyncExitStack, aclosing
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import DraftId, IssueId, Language, RepoName

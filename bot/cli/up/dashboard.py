@@ -1,6 +1,6 @@
 """Gives the dashboard of ``ecos up`` the port and the sign-ins that it had at its last start."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.api.server import open_listening_socket
 from bot.basics.errors import Misconfigured

@@ -1,7 +1,8 @@
 """Prepares ``ecos up``: runs the steps of ``ecos init``, and lets the user choose agent, model and tests."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 

@@ -7,13 +7,12 @@ from base64 import b64decode, b64encode
 from collections.abc import Sequence
 from typing import Any
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 
 Json = dict[str, Any]
 
 
-@dataclass(frozen=True, slots=True)
-class Stored:
+class Stored(Record):
     """A key in etcd with its value and metadata."""
 
     key: str = ""

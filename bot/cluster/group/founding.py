@@ -2,7 +2,8 @@
 
 import uuid
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from pathlib import Path
 from secrets import token_hex
 from typing import Any
@@ -10,7 +11,7 @@ from typing import Any
 import yaml
 
 from bot import __version__
-from bot.basics.frozen import replace as changed
+from bot.basics.record import replace as changed
 from bot.basics.vocabulary import Index, Instant, ReplicaId, Term
 from bot.cluster.etcd.founding import upload_log
 from bot.cluster.group.ownership import assign_ledger_owner, generate_replica_id

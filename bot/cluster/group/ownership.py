@@ -4,7 +4,7 @@ A ledger that is used by another member, or without its group, would let two log
 """
 
 from collections.abc import Callable
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 from secrets import randbelow
 

@@ -2,7 +2,7 @@
 
 from hashlib import sha256
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Index, ReplicaId
 from bot.config.policy import compute_policy_hash
 from bot.config.settings import Settings
@@ -14,8 +14,7 @@ MAX_TICKS_WITHOUT_REPORT = 15
 """A member counts as down after more ticks than this without a report."""
 
 
-@dataclass(frozen=True, slots=True)
-class SettingsHashes:
+class SettingsHashes(Record):
     """Hashes of the settings that all members should share."""
 
     policy: str = ""
@@ -30,8 +29,7 @@ class SettingsHashes:
         return cls(policy, frozenset(sha256(encoded).hexdigest() for encoded in secrets))
 
 
-@dataclass(frozen=True, slots=True)
-class Report:
+class Report(Record):
     """What a member tells the others about its own condition in each tick."""
 
     applied: Index

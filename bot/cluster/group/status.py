@@ -1,7 +1,8 @@
 """Describes the condition of a group as one member sees it, for ``ecos group status`` and ``/metrics``."""
 
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from prometheus_client.core import GaugeMetricFamily, Metric
 from prometheus_client.registry import Collector

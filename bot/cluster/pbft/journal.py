@@ -6,7 +6,7 @@ the entries, so that all members have the same hashes.
 
 from collections.abc import Sequence
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, Term
 from bot.cluster.frame import encode_text
 from bot.cluster.pbft.requests import decode_proposals

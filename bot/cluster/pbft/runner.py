@@ -5,7 +5,9 @@ from collections import defaultdict
 from collections.abc import Awaitable, Callable, Sequence
 from itertools import count
 
-from bot.basics.frozen import dataclass, field
+from msgspec import field
+
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, ReplicaId, Term
 from bot.cluster.pbft.journal import PbftJournal
 from bot.cluster.pbft.requests import decode_proposals, encode_request, is_valid_text, to_pbft_replica_id
@@ -37,8 +39,7 @@ async def approve_everything(origin: NodeId, batch: Sequence[Proposal]) -> None:
     """Approve every request. This is the default ``RequestCheck``."""
 
 
-@dataclass(frozen=True, slots=True)
-class PbftRunnerSettings:
+class PbftRunnerSettings(Record):
     """The timing of a PBFT member, the options of its protocol, and hooks into its runner."""
 
     tick: float = 0.05
@@ -52,8 +53,7 @@ class PbftRunnerSettings:
     """A function that is called with the member at the start and after each step."""
 
 
-@dataclass(frozen=True, slots=True)
-class _PendingCall:
+class _PendingCall(Record):
     """A batch that this member has submitted, and the future on which its caller waits."""
 
     batch: Sequence[Proposal]

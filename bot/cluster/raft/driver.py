@@ -7,8 +7,10 @@ before the disk has the entry.
 
 from collections.abc import Sequence
 
+from msgspec import Struct, field
+
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass, field
+from bot.basics.record import Record
 from bot.basics.vocabulary import Index, Instant, Term
 from bot.cluster.frame import encode_proposal
 from bot.consensus.quorum import NodeId
@@ -26,8 +28,7 @@ CallTicket = int
 """Identifies one call that waits for an answer. The driver never uses a number twice."""
 
 
-@dataclass(frozen=True, slots=True)
-class RetryTicks:
+class RetryTicks(Record):
     """When an unanswered proposal is sent again, and when it is given up."""
 
     again: int = 50
@@ -36,8 +37,7 @@ class RetryTicks:
     """The ticks after which the call fails."""
 
 
-@dataclass(frozen=True, slots=True)
-class CallResult:
+class CallResult(Record):
     """The result of one call: the receipts of an append in order, the index that a barrier covers, or an error."""
 
     ticket: CallTicket
@@ -46,8 +46,7 @@ class CallResult:
     error: Outage | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class Flush:
+class Flush(Record):
     """The messages to send and the data to write in one flush of the driver.
 
     The caller sends ``early`` at once, makes ``write`` durable, and then calls
@@ -58,8 +57,7 @@ class Flush:
     write: PersistRequest
 
 
-@dataclass(frozen=True, slots=True)
-class FinishedFlush:
+class FinishedFlush(Record):
     """What the caller must do after the write of a flush is on disk."""
 
     late: tuple[RaftMessage, ...]
@@ -70,8 +68,7 @@ class FinishedFlush:
     """The results to deliver to the calls that wait."""
 
 
-@dataclass(slots=True)
-class _PendingAppend:
+class _PendingAppend(Struct):
     """A batch of commands that waits to be committed."""
 
     commands: dict[int, Command]
@@ -87,8 +84,7 @@ class _PendingAppend:
     """The tick at which the batch is proposed again."""
 
 
-@dataclass(slots=True)
-class _PendingBarrier:
+class _PendingBarrier(Struct):
     """A linearizable read that waits for its read index, and then for that index to be applied."""
 
     read: ReadId

@@ -10,7 +10,7 @@ from struct import Struct
 from msgspec import MsgspecError, msgpack
 
 from bot.basics.errors import BrokenInvariant, Misconfigured
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, ReplicaId, Term
 from bot.cluster.frame import decode_proposal, encode_proposal
 from bot.consensus.quorum import NodeId

@@ -2,14 +2,15 @@
 
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 import structlog
 
 from bot.api.health import Check
 from bot.api.operator import OperatorPayload
 from bot.basics.errors import Outage, UserMistake
-from bot.basics.frozen import replace as changed
+from bot.basics.record import replace as changed
 from bot.basics.vocabulary import Index, Instant
 from bot.cluster.group.checkpoints import StateCheckpoints
 from bot.cluster.group.member import REPORT_INTERVAL_SECONDS

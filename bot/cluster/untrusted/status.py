@@ -1,7 +1,8 @@
 """Describes the condition of a PBFT group as one member sees it, with the proofs of lies."""
 
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from prometheus_client.core import CounterMetricFamily, Metric
 from prometheus_client.registry import Collector

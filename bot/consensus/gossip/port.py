@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from enum import StrEnum
 from typing import Protocol
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Duration
 
 MAX_GOSSIP_ITEM_BYTES = 128 * 1024
@@ -44,8 +44,7 @@ class Health(StrEnum):
     DEAD = "dead"
 
 
-@dataclass(frozen=True, slots=True)
-class Standing:
+class Standing(Record):
     """How another replica compares with this one in one topic, according to the last news of it."""
 
     name: str

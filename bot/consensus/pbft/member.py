@@ -3,7 +3,8 @@
 from collections import Counter, deque
 from collections.abc import Iterator
 
-from bot.basics.frozen import dataclass, field
+from msgspec import Struct, field
+
 from bot.consensus.pbft.committee import EXECUTOR, Committee
 from bot.consensus.pbft.messages import (
     Batch,
@@ -28,8 +29,7 @@ from bot.consensus.quorum import NodeId
 _NO_LIMIT = 2**31
 
 
-@dataclass(slots=True)
-class SequenceSlot:
+class SequenceSlot(Struct):
     """The votes, batches and certificates that a member has for one sequence number."""
 
     seq: int

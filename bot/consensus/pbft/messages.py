@@ -10,7 +10,7 @@ from typing import Annotated, Any
 
 from msgspec import Meta, MsgspecError, msgpack
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.consensus.quorum import NodeId
 from bot.consensus.sent import Sent
 
@@ -20,7 +20,6 @@ _FIELD_OVERHEAD_BYTES = 64
 """The bytes that are counted for the small fields of a request, and again for each of its hashes."""
 
 
-@dataclass(frozen=True, slots=True)
 class Request(Sent):
     """An operation that a member asks the group to order and execute.
 
@@ -51,7 +50,6 @@ class Request(Sent):
         return not (self.hashes or self.attachments) or self.hashes == tuple(map(hash_bytes, self.attachments))
 
 
-@dataclass(frozen=True, slots=True)
 class Batch(Sent):
     """The requests that are ordered under one sequence number. ``Batch(seq)`` is the null batch, which fills a gap."""
 
@@ -67,7 +65,6 @@ class Phase(IntEnum):
     CHECKPOINT = 3
 
 
-@dataclass(frozen=True, slots=True)
 class Vote(Sent):
     """A replica's signed prepare, commit or checkpoint vote for a digest.
 
@@ -83,7 +80,6 @@ class Vote(Sent):
     signature: bytes
 
 
-@dataclass(frozen=True, slots=True)
 class Certificate(Sent):
     """The signatures of a quorum of replicas for the same vote."""
 
@@ -105,7 +101,6 @@ GENESIS = Certificate(Phase.CHECKPOINT, 0, 0, bytes(32))
 """The checkpoint before the first batch. It needs no signatures."""
 
 
-@dataclass(frozen=True, slots=True)
 class PrePrepare(Sent):
     """The primary's proposal of a batch. ``proposal`` is also the primary's own prepare vote."""
 
@@ -113,7 +108,6 @@ class PrePrepare(Sent):
     batch: Batch
 
 
-@dataclass(frozen=True, slots=True)
 class Prepare(Sent):
     """A backup's prepare vote.
 
@@ -124,7 +118,6 @@ class Prepare(Sent):
     proposal: Vote
 
 
-@dataclass(frozen=True, slots=True)
 class Proof(Sent):
     """The proof that a replica has lied: two votes of which no honest replica signs both."""
 
@@ -132,7 +125,6 @@ class Proof(Sent):
     second: Vote
 
 
-@dataclass(frozen=True, slots=True)
 class Signed(Sent):
     """A statement together with its author's signature."""
 
@@ -142,7 +134,6 @@ class Signed(Sent):
     signature: bytes
 
 
-@dataclass(frozen=True, slots=True)
 class Requests(Sent):
     """New requests for all replicas to check, and the results of the signer's own checks."""
 
@@ -152,7 +143,6 @@ class Requests(Sent):
     """The digest of each refused request, with the reason."""
 
 
-@dataclass(frozen=True, slots=True)
 class ProgressReport(Sent, tag="Status"):
     """A member's heartbeat, which tells how far it has got."""
 
@@ -167,7 +157,6 @@ class ProgressReport(Sent, tag="Status"):
     liars: tuple[NodeId, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
 class ViewChange(Sent):
     """A replica's announcement that it moves to ``view``, with what the new primary must carry over."""
 
@@ -177,7 +166,6 @@ class ViewChange(Sent):
     """For each sequence number after ``stable``, its newest prepare certificate or its commit certificate."""
 
 
-@dataclass(frozen=True, slots=True)
 class NewView(Sent):
     """The message with which a new primary starts its view."""
 
@@ -188,7 +176,6 @@ class NewView(Sent):
     """The primary's proposals that follow from those view changes."""
 
 
-@dataclass(frozen=True, slots=True)
 class Transfer(Sent):
     """A state transfer: executed batches with their commit certificates, for a member that is behind."""
 
@@ -199,8 +186,7 @@ Statement = Requests | ProgressReport | ViewChange | NewView | Transfer
 Message = PrePrepare | Prepare | Vote | Batch | Proof | Signed
 
 
-@dataclass(frozen=True, slots=True)
-class Hashed:
+class Hashed(Record):
     """A batch together with its digest and the digests of its requests."""
 
     batch: Batch

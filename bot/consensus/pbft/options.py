@@ -1,12 +1,11 @@
 """The times and sizes of the PBFT protocol. All members of a group must have the same sizes."""
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 
 MIB = 2**20
 
 
-@dataclass(frozen=True, slots=True)
-class Options:
+class Options(Record):
     """The timeouts and size limits of a PBFT member. Times are in ticks, except for ``clocks``."""
 
     heartbeat: int = 5

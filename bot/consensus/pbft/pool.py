@@ -5,8 +5,9 @@ Each member can fill only its own share of the pool.
 
 from collections import Counter, OrderedDict, defaultdict
 
+from msgspec import Struct, field
+
 from bot.basics.bounded_cache import BoundedCache
-from bot.basics.frozen import dataclass, field
 from bot.consensus.pbft.messages import Digest, Request
 from bot.consensus.pbft.options import Options
 from bot.consensus.quorum import NodeId
@@ -15,8 +16,7 @@ MAX_APPROVALS_PER_REPLICA = 32_768
 """How many of each replica's newest approvals are kept. An approval may arrive before its request."""
 
 
-@dataclass(slots=True)
-class PendingRequest:
+class PendingRequest(Struct):
     """A request in the pool, with the state of its check and of its retries."""
 
     request: Request

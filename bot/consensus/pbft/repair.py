@@ -5,7 +5,7 @@ A state transfer takes a batch only with its commit certificate.
 
 from collections.abc import Sequence
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.consensus.pbft import executing, views
 from bot.consensus.pbft.member import PbftMember
 from bot.consensus.pbft.messages import (

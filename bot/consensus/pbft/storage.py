@@ -4,7 +4,9 @@ from collections.abc import Sequence
 from enum import StrEnum
 from typing import Protocol
 
-from bot.basics.frozen import dataclass, field
+from msgspec import Struct, field
+
+from bot.basics.record import Record
 from bot.consensus.pbft.messages import GENESIS, Batch, Certificate, Digest, Message, Request, Vote
 from bot.consensus.quorum import NodeId
 from bot.consensus.sent import Sent
@@ -29,7 +31,6 @@ class RecordKind(StrEnum):
     """An executed batch in the form that the ``PbftStorage`` chooses, under its sequence number."""
 
 
-@dataclass(frozen=True, slots=True)
 class Hard(Sent):
     """The state that a member must keep across a restart: its view, its stable checkpoint and its progress."""
 
@@ -41,7 +42,6 @@ class Hard(Sent):
     """The digest of all batches up to ``executed``."""
 
 
-@dataclass(frozen=True, slots=True)
 class Promise(Sent):
     """The stored record that a replica has voted to prepare ``accepted``, and to commit ``prepared``."""
 
@@ -49,7 +49,6 @@ class Promise(Sent):
     prepared: Certificate | None
 
 
-@dataclass(frozen=True, slots=True)
 class Done(Sent):
     """The stored record that a batch was executed."""
 
@@ -69,8 +68,7 @@ class PbftStorage(Protocol):
         """Return the executed batch ``seq``, with the attachments that are not erased."""
 
 
-@dataclass(frozen=True, slots=True)
-class ExecutedBatch:
+class ExecutedBatch(Record):
     """A batch that was just executed."""
 
     batch: Batch
@@ -82,8 +80,7 @@ OutgoingMessage = tuple[NodeId | None, Message]
 """A recipient and a message. A recipient of None means all other members."""
 
 
-@dataclass(slots=True)
-class PbftReady:
+class PbftReady(Struct):
     """The work that the driver must carry out for a PBFT member.
 
     First it sends ``early``, then it writes ``records`` and ``executed`` in one step, and then it does the

@@ -5,7 +5,9 @@ The protocol does not read the bytes of the commands.
 
 from collections.abc import Mapping
 
-from bot.basics.frozen import dataclass, field
+from msgspec import field
+
+from bot.basics.record import Record
 from bot.basics.vocabulary import Index, Term
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.membership import Configuration, MembershipChange
@@ -15,8 +17,7 @@ ENTRY_OVERHEAD_BYTES = 64
 """The bytes that are counted for an entry in addition to its command."""
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class CommandId(Sent):
+class CommandId(Sent, order=True):
     """Identifies one proposal permanently, however often it is sent."""
 
     origin: NodeId
@@ -26,7 +27,6 @@ class CommandId(Sent):
     """The number of the proposal since ``origin`` started."""
 
 
-@dataclass(frozen=True, slots=True)
 class Command(Sent):
     """A proposal as the log stores it: opaque data with an id by which duplicates are recognized."""
 
@@ -36,7 +36,6 @@ class Command(Sent):
     data: bytes
 
 
-@dataclass(frozen=True, slots=True)
 class Opening(Sent):
     """The empty entry with which a leader starts its term, so that earlier entries can be committed (§3.6.2)."""
 
@@ -46,7 +45,6 @@ class Opening(Sent):
 EntryContent = Command | MembershipChange | Opening
 
 
-@dataclass(frozen=True, slots=True)
 class Position(Sent):
     """The index and term of an entry, by which two logs are compared (§3.6.1).
 
@@ -61,7 +59,6 @@ class Position(Sent):
         return (self.term, self.index) >= (other.term, other.index)
 
 
-@dataclass(frozen=True, slots=True)
 class Entry(Sent):
     """One entry of the Raft log."""
 
@@ -76,8 +73,7 @@ class Entry(Sent):
         return ENTRY_OVERHEAD_BYTES + (len(self.content.data) if isinstance(self.content, Command) else 0)
 
 
-@dataclass(frozen=True, slots=True)
-class HardState:
+class HardState(Record):
     """The term, vote and commit index that a replica keeps on disk, as its promise to its peers (§3.3)."""
 
     term: Term = Term(0)
@@ -90,8 +86,7 @@ class HardState:
         return (self.term, self.vote) != (before.term, before.vote)
 
 
-@dataclass(frozen=True, slots=True)
-class ProposerSession:
+class ProposerSession(Record):
     """The proposals of one incarnation of a member that are in the log and may be sent again."""
 
     incarnation: int = 0
@@ -100,8 +95,7 @@ class ProposerSession:
     """Maps the number of each such proposal to its index in the log."""
 
 
-@dataclass(frozen=True, slots=True)
-class RaftSnapshot:
+class RaftSnapshot(Record):
     """The state as of the position ``last``, which replaces the entries up to it (§5). It includes who votes."""
 
     last: Position = Position(Index(0), Term(0))

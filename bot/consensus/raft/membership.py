@@ -5,12 +5,12 @@ the configuration before it. The source is the dissertation, §4.1 and §4.3, an
 """
 
 from collections.abc import Iterable
-from dataclasses import replace
+from copy import replace
 from enum import StrEnum
 from typing import assert_never
 
 from bot.basics.errors import UserMistake
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.consensus.quorum import JointMajority, MajorityQuorum, NodeId, format_node_ids
 from bot.consensus.sent import Sent
 
@@ -25,8 +25,7 @@ class ChangeKind(StrEnum):
     """Announces something about a node that does not concern Raft, such as its address."""
 
 
-@dataclass(frozen=True, slots=True)
-class Change:
+class Change(Record):
     """A change to one node: it becomes a voter or a learner, is removed, or is updated."""
 
     kind: ChangeKind
@@ -44,7 +43,6 @@ class JointTransition(StrEnum):
     """A joint configuration is always used, and is left on request."""
 
 
-@dataclass(frozen=True, slots=True)
 class MembershipChange(Sent):
     """The content of a log entry that changes the members. Without changes, it ends a joint configuration."""
 
@@ -62,8 +60,7 @@ class MembershipChange(Sent):
         return self.transition is not JointTransition.AUTO or len(self.changes) > 1
 
 
-@dataclass(frozen=True, slots=True)
-class Configuration:
+class Configuration(Record):
     """The voters and learners of a group. No node is both a voter and a learner."""
 
     voters: JointMajority = JointMajority()

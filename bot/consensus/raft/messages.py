@@ -1,6 +1,5 @@
 """The messages between Raft members. Each contains the term of its sender."""
 
-from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Index, Term
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import Command, Entry, Position, RaftSnapshot
@@ -13,8 +12,7 @@ START_POSITION = Position(Index(0), Term(0))
 """The position before the first entry. As a commit position, it says that nothing is known to be committed."""
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class ReadId(Sent):
+class ReadId(Sent, order=True):
     """Identifies one linearizable read, as ``CommandId`` identifies a command."""
 
     origin: NodeId
@@ -22,7 +20,6 @@ class ReadId(Sent):
     number: int
 
 
-@dataclass(frozen=True, slots=True)
 class Message(Sent):
     """The fields that all Raft messages share."""
 
@@ -31,7 +28,6 @@ class Message(Sent):
     term: Term
 
 
-@dataclass(frozen=True, slots=True)
 class RequestVote(Message):
     """A candidate's request for a vote or a pre-vote."""
 
@@ -45,14 +41,12 @@ class RequestVote(Message):
     """How far the sender's log is committed, whatever the term. The response has the same field."""
 
 
-@dataclass(frozen=True, slots=True)
 class RequestVoteResponse(Message):
     granted: bool
     pre: bool = False
     commit: Position = START_POSITION
 
 
-@dataclass(frozen=True, slots=True)
 class AppendEntries(Message):
     """The leader's request to append ``entries`` after the position ``previous``, with its commit index."""
 
@@ -61,7 +55,6 @@ class AppendEntries(Message):
     commit: Index
 
 
-@dataclass(frozen=True, slots=True)
 class AppendEntriesResponse(Message):
     """A follower's acknowledgement or rejection of the leader's entries."""
 
@@ -75,7 +68,6 @@ class AppendEntriesResponse(Message):
         return self.hint is not None
 
 
-@dataclass(frozen=True, slots=True)
 class Heartbeat(Message):
     """The leader's regular sign of life, with the commit index."""
 
@@ -84,44 +76,37 @@ class Heartbeat(Message):
     """If set, the response confirms the leader for the read with this number and for all earlier reads."""
 
 
-@dataclass(frozen=True, slots=True)
 class HeartbeatResponse(Message):
     read: int | None = None
 
 
-@dataclass(frozen=True, slots=True)
 class InstallSnapshot(Message):
     snapshot: RaftSnapshot
 
 
-@dataclass(frozen=True, slots=True)
 class Forward(Message):
     """Proposals on their way to the leader, which appends them next to each other."""
 
     contents: tuple[Command | MembershipChange, ...]
 
 
-@dataclass(frozen=True, slots=True)
 class ReadIndex(Message):
     """A request to the leader for an index at which a read is linearizable (§6.4)."""
 
     read: ReadId
 
 
-@dataclass(frozen=True, slots=True)
 class ReadIndexResponse(Message):
     read: ReadId
     index: Index
 
 
-@dataclass(frozen=True, slots=True)
 class TransferLeadership(Message):
     """A request to the current leader that the member ``to`` becomes the leader."""
 
     to: NodeId
 
 
-@dataclass(frozen=True, slots=True)
 class TimeoutNow(Message):
     """The leader tells its successor to start an election at once (§3.10)."""
 

@@ -1,6 +1,8 @@
 """Describes what the caller must do for the Raft protocol, in the order in which it must be done."""
 
-from bot.basics.frozen import dataclass, field
+from msgspec import field
+
+from bot.basics.record import Record
 from bot.basics.vocabulary import Index
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import Entry, EntryContent, HardState, RaftSnapshot
@@ -8,8 +10,7 @@ from bot.consensus.raft.messages import RaftMessage, ReadId
 from bot.consensus.raft.roles import RaftRole
 
 
-@dataclass(frozen=True, slots=True)
-class PersistRequest:
+class PersistRequest(Record):
     """The data that the caller must write to disk in one atomic step."""
 
     hard: HardState | None = None
@@ -25,16 +26,14 @@ class PersistRequest:
         return bool(self.hard or self.snapshot or self.entries)
 
 
-@dataclass(frozen=True, slots=True)
-class SoftState:
+class SoftState(Record):
     """The member's own role, and the leader as far as this member knows."""
 
     leader: NodeId | None
     role: RaftRole
 
 
-@dataclass(frozen=True, slots=True)
-class ReadReady:
+class ReadReady(Record):
     """The response that a linearizable read may proceed.
 
     A read at ``index`` or later sees everything that anybody had seen when the read was requested (§6.4).
@@ -44,8 +43,7 @@ class ReadReady:
     index: Index
 
 
-@dataclass(frozen=True, slots=True)
-class ProposalsDropped:
+class ProposalsDropped(Record):
     """The response that proposals did not reach the log in this try, and should be tried again.
 
     Either no leader is known, or the leader accepts nothing at the moment.
@@ -55,8 +53,7 @@ class ProposalsDropped:
     reason: str
 
 
-@dataclass(frozen=True, slots=True)
-class RaftReady:
+class RaftReady(Record):
     """The work that the caller must carry out for a Raft member.
 
     In this order, the caller sends ``early``, writes ``persist``, sends ``late``, applies ``apply`` and

@@ -6,7 +6,8 @@ call, and can be held to a JSON schema, which would forbid calling tools.
 
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
 

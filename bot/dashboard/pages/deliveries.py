@@ -5,11 +5,11 @@ an operator who cannot read every repository gets only kinds and times.
 """
 
 from collections.abc import Container, Iterator
-from dataclasses import fields, is_dataclass
 from itertools import islice
 from typing import Any, TypedDict
 from urllib.parse import quote
 
+from bot.basics.record import get_field_values
 from bot.basics.vocabulary import DeliveryId, Index, RepoId
 from bot.dashboard.page import (
     BotParts,
@@ -90,9 +90,8 @@ def _refers_only_to(value: Any, repos: Container[RepoId]) -> bool:
         return value.id in repos
     if isinstance(repo := getattr(value, "repo", None), int) and repo and repo not in repos:
         return False
-    if is_dataclass(value):
-        value = tuple(getattr(value, member.name) for member in fields(value))
-    return not isinstance(value, tuple) or all(_refers_only_to(element, repos) for element in value)
+    elements = value if isinstance(value, tuple) else get_field_values(value).values()
+    return all(_refers_only_to(element, repos) for element in elements)
 
 
 def _create_log_describer(parts: BotParts) -> LogDescriber:

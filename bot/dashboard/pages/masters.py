@@ -1,7 +1,8 @@
 """The pages of a master issue: its main page, its graph as an SVG file, and the lists of its work."""
 
 from collections.abc import Callable, Hashable
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import partial
 

@@ -3,7 +3,7 @@
 import asyncio
 import json
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
+from copy import replace
 from typing import TypedDict
 
 from bot.basics.errors import Misconfigured, UserMistake

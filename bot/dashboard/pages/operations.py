@@ -4,7 +4,9 @@ Reasons are free text that may name a repository, so only viewers who can read e
 """
 
 import asyncio
-from dataclasses import asdict, replace
+from copy import replace
+
+from msgspec import to_builtins
 
 from bot import __version__
 from bot.basics.errors import Outage
@@ -133,7 +135,7 @@ async def _show_replicas(_: Viewer, request: Request) -> ReplicasPage:
     # Only a member of a group loads the code of replication.
     status = group.build_status()
     members = [
-        asdict(member) | {"repositories": len(member.repositories), "healthy": member.healthy}
+        to_builtins(member) | {"repositories": len(member.repositories), "healthy": member.healthy}
         for member in status.members
     ]
     page: GroupPage = {
@@ -141,7 +143,7 @@ async def _show_replicas(_: Viewer, request: Request) -> ReplicasPage:
         "summary": render_group_summary(status),
         "advice": render_advice_on_lies(status),
         "how_to_verify": HOW_TO_VERIFY,
-        "group": asdict(status) | {"members": members},
+        "group": to_builtins(status) | {"members": members},
     }
     return page
 

@@ -1,7 +1,7 @@
 """The page that lists the newest open issues, each with its most similar items and its likely master issue."""
 
 import heapq
-from dataclasses import replace
+from copy import replace
 from functools import partial
 from typing import Literal, TypedDict
 

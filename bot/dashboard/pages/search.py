@@ -6,7 +6,7 @@ changed comes first.
 
 import heapq
 from collections.abc import Iterator
-from dataclasses import replace
+from copy import replace
 from functools import partial
 from itertools import islice
 from typing import TypedDict

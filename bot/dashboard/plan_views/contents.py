@@ -3,7 +3,7 @@ the result.
 """
 
 import re
-from dataclasses import replace
+from copy import replace
 from functools import cache
 from typing import NamedTuple, TypedDict
 

@@ -1,7 +1,8 @@
 """Builds the page of a draft that is not open: why it failed, where to go on, and what the person had typed."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from bot.basics.vocabulary import DraftId
 from bot.crews import strict_json

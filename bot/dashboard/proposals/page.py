@@ -5,7 +5,8 @@ The page is live only while a split is being written. So its text is the version
 
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from functools import partial
 
 from bot.basics.vocabulary import DraftId, IssueId, Language, TextId

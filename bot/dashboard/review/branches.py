@@ -6,7 +6,8 @@ A small review gets its diffs at once. A large one gets links to them, so that i
 import asyncio
 from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import IssueId

@@ -1,9 +1,9 @@
 """Fetches the commits, diffs and checks of pull requests from GitHub, and caches them. It checks no rights."""
 
 import asyncio
-import dataclasses
 import sys
 from collections.abc import Awaitable, Callable, Hashable
+from copy import replace
 from dataclasses import dataclass
 from functools import partial
 from hashlib import sha256
@@ -98,7 +98,7 @@ class DiffFetcher:
         version = self._build_head_key(pull)
         ends = await self._get_or_fetch(version, partial(self._fetch_base_and_head, pull))
         branch = await self.compare(pull.repo, ends.base.sha, ends.head.sha)
-        return dataclasses.replace(branch, head_name=ends.head.ref, base_name=ends.base.ref)
+        return replace(branch, head_name=ends.head.ref, base_name=ends.base.ref)
 
     def forget_other_head(self, pull: IssueId, head: str) -> None:
         """Forget the cached head of ``pull``, unless it is ``head``. With polling, ecos hears of a push late."""

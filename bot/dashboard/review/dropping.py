@@ -1,7 +1,8 @@
 """The page that says what dropping an issue does, and the form that confirms it."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from hashlib import sha256
 
 from bot.basics.vocabulary import IssueId, Permission, RepoId

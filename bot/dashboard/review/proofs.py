@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Sequence
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, Permission, RepoId, Visibility
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import Viewer

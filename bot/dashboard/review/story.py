@@ -4,7 +4,7 @@ import re
 from urllib.parse import quote
 
 from bot.api.remarks import strip_repair_command
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, Permission, TextId
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import BotParts, Viewer, format_iso_time

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
+from copy import replace
 from difflib import SequenceMatcher
 from itertools import accumulate, groupby, pairwise
 

@@ -1,6 +1,6 @@
 """Adds up the time and cost of an issue's agents, including what the running one has used so far."""
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, Permission
 from bot.dashboard.page import BotParts, Viewer
 from bot.dashboard.runs.rows import UsageRow

@@ -1,7 +1,8 @@
 """Describes each repository's commands for the preflight's card: their results, their editor, and an agent's answer."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from bot.basics.vocabulary import Language
 from bot.dashboard.starting.command_forms import format_form_key, list_edited_commands

@@ -5,11 +5,11 @@ Jobs are found through the workflow runs too, since a fine-grained token cannot 
 
 import asyncio
 from collections.abc import Collection, Sequence
-from dataclasses import replace
+from copy import replace
 from datetime import datetime
 from typing import Any
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.github import ci
 from bot.github.changes import ListEndpoint
 from bot.github.evidence.job_log import extract_failed_step_lines
@@ -56,8 +56,7 @@ class _DetailedJob(ci.WorkflowJob):
     html_url: str | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class CiFailure:
+class CiFailure(Record):
     """A check, job, workflow or commit status that failed.
 
     Its texts cannot be trusted: whoever can change a test chooses all of them.

@@ -6,7 +6,7 @@ https://docs.github.com/rest/git/trees#get-a-tree. ``contents.py`` reads a singl
 from collections.abc import Mapping, Sequence
 from dataclasses import field
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import InstallationId, RepoName
 from bot.github.changes import ListEndpoint
 from bot.github.objects import GitHubShape, build_unexpected_answer_error, parse_shape
@@ -22,8 +22,7 @@ _NO_COMMIT_STATUSES = (404, 409, 410, 451)
 _SYMLINK_MODE = "120000"
 
 
-@dataclass(frozen=True, slots=True)
-class FileTree:
+class FileTree(Record):
     """The files of a repository at one commit, without folders and symbolic links."""
 
     sizes: Mapping[str, int]

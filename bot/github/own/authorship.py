@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from enum import Enum, auto
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Duration, Instant, IssueId, IssueRef, RepoName, UserId
 from bot.github.own.journal import OwnWriteJournal, PostedText
 from bot.github.own.seal import Seal
@@ -23,8 +23,7 @@ class TrueAuthor(Enum):
     """An ecos with another data folder. Its texts count as no person's words, and this ecos leaves them alone."""
 
 
-@dataclass(frozen=True, slots=True)
-class ObservedText:
+class ObservedText(Record):
     """The body of ``item`` or a comment on it, as GitHub shows it."""
 
     by: UserId
@@ -54,8 +53,7 @@ class ObservedText:
         return (thread, f"{resource}/comments/{self.id}") if self.comment else ("issues",)
 
 
-@dataclass(frozen=True, slots=True)
-class ObservedChange:
+class ObservedChange(Record):
     """A change that GitHub shows: a label, an assignment, a closing, a relation, a reaction or an edit."""
 
     by: UserId

@@ -7,7 +7,7 @@ ledger must not undo the record of what is on GitHub.
 from collections.abc import Callable
 from typing import Any
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, UserId
 
 SCHEMA = """
@@ -26,8 +26,7 @@ CREATE INDEX IF NOT EXISTS kinds ON deeds (what, earliest);
 RECOVERY_ADVICE = "delete it; ecos then knows its earlier comments by their markers"
 
 
-@dataclass(frozen=True, slots=True)
-class PostedText:
+class PostedText(Record):
     """The journal's record of a comment or an issue that ecos posted."""
 
     name: str

@@ -3,7 +3,7 @@ attributes those writes to a bot's account.
 """
 
 from collections.abc import Callable
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import Duration, Instant, RepoName, UserId

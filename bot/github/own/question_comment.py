@@ -6,7 +6,7 @@ ecos's own comments.
 
 import re
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import OPERATOR_LOGIN
 from bot.text.escape import unescape_github_text
 
@@ -27,8 +27,7 @@ _ANSWERED_PHRASES = (
 )
 
 
-@dataclass(frozen=True, slots=True)
-class PostedQuestion:
+class PostedQuestion(Record):
     """An agent's question, as parsed from the comment in which ecos posted it."""
 
     agent: str
@@ -41,8 +40,7 @@ class PostedQuestion:
     """Who ended the hold. It is empty if nobody is named, and None if the comment does not say that the hold ended."""
 
 
-@dataclass(frozen=True, slots=True)
-class PostedAnswer:
+class PostedAnswer(Record):
     login: str
     words: str
 

@@ -4,13 +4,12 @@ which installation of ecos keeps writing.
 
 from collections.abc import Callable
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueRef, UserId
 from bot.github.own.writer_mark import WriterMark
 
 
-@dataclass(frozen=True, slots=True)
-class MarkSighting:
+class MarkSighting(Record):
     """A comment with a writer mark, as GitHub showed it.
 
     Somebody other than its ``author`` may have edited the ``mark`` into it.
@@ -26,8 +25,7 @@ class MarkSighting:
     mark: WriterMark
 
 
-@dataclass(frozen=True, slots=True)
-class WriterIdentity:
+class WriterIdentity(Record):
     """The parts of this installation's writer mark that do not come from GitHub. The functions return the
     present values.
     """

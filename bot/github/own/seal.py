@@ -5,7 +5,7 @@ follows the usual marker.
 import hmac
 import re
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant
 from bot.github.writes.marker import hash_text
 
@@ -14,8 +14,7 @@ SEAL_PREFIX = "ecos:by "
 _SEAL = re.compile(rf"<!-- {SEAL_PREFIX}([0-9]{{1,15}}) ([0-9a-f]{{20}}) ([0-9a-f]{{20}}) -->")
 
 
-@dataclass(frozen=True, slots=True)
-class Seal:
+class Seal(Record):
     """A seal that was found in a text, together with the text around it."""
 
     at: Instant

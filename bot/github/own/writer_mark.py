@@ -7,7 +7,7 @@ comment last.
 
 import re
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, RepoName
 from bot.github.own.agent_mark import has_agent_mark
 from bot.github.own.seal import compute_normalized_digest
@@ -17,8 +17,7 @@ WRITER_MARK_PREFIX = "ecos:writer "
 _MARK = re.compile(rf"\n\n<!-- {WRITER_MARK_PREFIX}((?:[0-9]{{1,15}} ){{6}})([0-9a-f]{{20}}) -->\s*\Z")
 
 
-@dataclass(frozen=True, slots=True)
-class WriterMark:
+class WriterMark(Record):
     """Identifies the installation of ecos that wrote a comment, and ranks it against other installations."""
 
     took_over: Instant

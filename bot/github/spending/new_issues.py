@@ -2,14 +2,15 @@
 
 from collections import deque
 
-from bot.basics.frozen import dataclass, replace
+from msgspec import Struct
+
+from bot.basics.record import replace
 from bot.basics.vocabulary import Duration, Instant
 from bot.github.limits import RateLimits
 from bot.github.spending.window import SlidingWindow
 
 
-@dataclass(slots=True)
-class NewIssues:
+class NewIssues(Struct):
     """The issues that one installation has opened lately."""
 
     limits: RateLimits

@@ -1,7 +1,8 @@
 """Tracks for how long GitHub's refusals hold calls back, and how much they slow them afterwards."""
 
+from msgspec import Struct
+
 from bot.basics.backoff import compute_backoff
-from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Duration, Instant
 from bot.github.limits import LimitScope, RateLimits, is_secondary_limit, read_retry_time
 from bot.github.port import GitHubAnswer
@@ -18,8 +19,7 @@ SPEED_RECOVERY_PER_HOUR = 2
 """
 
 
-@dataclass(slots=True)
-class LimitPause:
+class LimitPause(Struct):
     """What is known about the rate limits of one ``scope``. The bot's pacer and the runner both keep these."""
 
     scope: LimitScope

@@ -2,12 +2,12 @@
 
 from collections import deque
 
-from bot.basics.frozen import dataclass, field
+from msgspec import Struct, field
+
 from bot.basics.vocabulary import Duration, Instant
 
 
-@dataclass(slots=True)
-class SlidingWindow:
+class SlidingWindow(Struct):
     """Sums up the costs that were spent within the last ``length`` milliseconds. An entry expires when it is
     exactly ``length`` old.
     """

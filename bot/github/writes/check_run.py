@@ -9,13 +9,16 @@ https://docs.github.com/rest/checks/runs
 
 import json
 from collections.abc import Mapping
-from dataclasses import asdict, astuple, replace
+from copy import replace
 from enum import StrEnum
 from hashlib import sha256
 from typing import Any
 
+from msgspec import field
+from msgspec.structs import asdict, astuple
+
 from bot.basics.errors import BrokenInvariant
-from bot.basics.frozen import dataclass, field
+from bot.basics.record import Record
 from bot.basics.vocabulary import RepoId
 from bot.github.objects import GitHubShape, ObjectWithId, parse_shape
 from bot.github.port import Call
@@ -47,8 +50,7 @@ class Conclusion(StrEnum):
     FAILURE = "failure"
 
 
-@dataclass(frozen=True, slots=True)
-class Annotation:
+class Annotation(Record):
     """A remark of a check run on a line of the file ``path``, which need not exist."""
 
     path: str
@@ -58,8 +60,7 @@ class Annotation:
     level: str = "warning"
 
 
-@dataclass(frozen=True, slots=True)
-class Button:
+class Button(Record):
     """A button on a check run. GitHub accepts three for each run, with texts of up to 20, 20 and 40 characters."""
 
     identifier: str
@@ -67,8 +68,7 @@ class Button:
     description: str
 
 
-@dataclass(frozen=True, slots=True)
-class CheckRun:
+class CheckRun(Record):
     """The check run that ecos wants to show on ``commit``, with what is needed to write it."""
 
     name: str

@@ -5,12 +5,12 @@ https://docs.github.com/rest/using-the-rest-api/best-practices-for-using-the-res
 """
 
 from collections.abc import Callable, Iterable
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 from bot.basics.backoff import compute_backoff
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Duration, Instant
 from bot.github.error_message import extract_error_message
 from bot.github.limits import is_rate_limited, read_retry_time
@@ -30,8 +30,7 @@ SUB_ISSUE_COLLISION_MESSAGE = "priority has already been taken"
 """The words by which a 422 reports that somebody added another sub-issue to the same parent at the same time."""
 
 
-@dataclass(frozen=True, slots=True)
-class CallSuccess:
+class CallSuccess(Record):
     """The result of a call that succeeded."""
 
     status: int
@@ -41,8 +40,7 @@ class CallSuccess:
     request_id: str | None
 
 
-@dataclass(frozen=True, slots=True)
-class PermanentRefusal:
+class PermanentRefusal(Record):
     """The result of a call that GitHub refused and would refuse again. Nothing was done."""
 
     status: int
@@ -51,8 +49,7 @@ class PermanentRefusal:
     request_id: str | None
 
 
-@dataclass(frozen=True, slots=True)
-class RetryLater:
+class RetryLater(Record):
     """The result of a call that failed for now, and may be retried at ``retry_at``."""
 
     reason: str

@@ -7,10 +7,12 @@ commit.
 https://docs.github.com/rest/commits/statuses
 """
 
-from dataclasses import asdict, replace
+from copy import replace
 from typing import Any
 
-from bot.basics.frozen import dataclass
+from msgspec.structs import asdict
+
+from bot.basics.record import Record
 from bot.github.objects import GitHubShape, ObjectWithId, parse_shape
 from bot.github.port import Call
 from bot.github.writes.classify import (
@@ -29,8 +31,7 @@ _HIGHEST_ALLOWED_CHARACTER = "\uffff"
 """The highest character that GitHub accepts in a description. It refuses those beyond, such as most emoji."""
 
 
-@dataclass(frozen=True, slots=True)
-class CommitStatus:
+class CommitStatus(Record):
     """A commit status to write. Its fields are the body of the request."""
 
     context: str

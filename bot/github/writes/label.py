@@ -6,7 +6,7 @@ https://docs.github.com/rest/issues/labels
 from typing import Any
 from urllib.parse import quote
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.github.objects import GitHubShape, extract_label_names, parse_shape
 from bot.github.port import Call
 from bot.github.writes.classify import CallSuccess, PermanentRefusal, RetryLater, postpone_or_give_up, send_and_classify
@@ -18,8 +18,7 @@ from bot.record.payload import Done
 _GONE_STATUSES = (404, 410)
 
 
-@dataclass(frozen=True, slots=True)
-class Label:
+class Label(Record):
     """The label that an action adds or removes, and a former label that ecos added and must now remove."""
 
     name: str | None

@@ -7,7 +7,7 @@ https://docs.github.com/rest/pulls/comments#create-a-review-comment-for-a-pull-r
 
 from functools import partial
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.github.files.comparison import (
     CommitComparison,
     PullCommitRange,
@@ -24,8 +24,7 @@ from bot.github.writes.task import WriteTask
 from bot.record.comment import CommentKind
 
 
-@dataclass(frozen=True, slots=True)
-class CommentedLine:
+class CommentedLine(Record):
     """The ``plan`` of a task whose text belongs on a line."""
 
     commit: str

@@ -3,10 +3,10 @@
 https://docs.github.com/rest/issues/issues#create-an-issue
 """
 
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant
 from bot.github import listing
 from bot.github.objects import FetchedItem, parse_shape, to_actor
@@ -31,8 +31,7 @@ CLOSE_AS_NOT_PLANNED = {"state": "closed", "state_reason": "not_planned"}
 """The body of the request that closes an issue as not planned."""
 
 
-@dataclass(frozen=True, slots=True)
-class NewIssue:
+class NewIssue(Record):
     """The title and labels of an issue to open, passed as ``WriteTask.plan``. Its body is ``WriteTask.text``."""
 
     title: str

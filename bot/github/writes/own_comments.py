@@ -8,7 +8,7 @@ from datetime import datetime
 from typing import Any
 from urllib.parse import quote
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId, Instant, UserId
 from bot.github.comment import build_comment_path as path_of
 from bot.github.listing import add_since_filter
@@ -39,8 +39,7 @@ class ThreadComment(Comment):
     minimized: object = None
 
 
-@dataclass(frozen=True, slots=True)
-class FetchedComment:
+class FetchedComment(Record):
     """A comment that was read from GitHub, in ecos's own types."""
 
     id: CommentId
@@ -54,16 +53,14 @@ class FetchedComment:
     edited: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class Found:
+class Found(Record):
     """The comments by ecos that a search of a thread found, and the time of GitHub's answer."""
 
     comments: tuple[FetchedComment, ...]
     at: Instant
 
 
-@dataclass(frozen=True, slots=True)
-class DeletedComments:
+class DeletedComments(Record):
     """The result of deleting comments: how many were deleted."""
 
     count: int

@@ -5,8 +5,10 @@ Times are passed as values: nothing in this file, or in the code that performs a
 
 from collections.abc import Awaitable, Callable
 
+from msgspec import field
+
 from bot.basics.errors import BrokenInvariant
-from bot.basics.frozen import dataclass, field
+from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId, Duration, Index, InstallationId, Instant, IssueId, RepoId, RepoName, UserId
 from bot.github.objects import FetchedItem
 from bot.github.port import Call, Outcome
@@ -15,8 +17,7 @@ from bot.record.action import Action, ActionId
 from bot.record.detail import Details
 
 
-@dataclass(frozen=True, slots=True)
-class WriteTimeouts:
+class WriteTimeouts(Record):
     """The timeouts that say how long a write may take to appear on GitHub."""
 
     client_timeout: Duration = Duration(10_000)
@@ -30,8 +31,7 @@ class WriteTimeouts:
         return Duration(self.client_timeout + self.settle)
 
 
-@dataclass(frozen=True, slots=True)
-class EarlierAttempts:
+class EarlierAttempts(Record):
     """A summary of the earlier attempts at the same action, without the current one.
 
     A ``RefreshItemAspect`` that replaces an uncertain one inherits its attempts.
@@ -66,8 +66,7 @@ class EarlierAttempts:
         return self.first if self.since is None else self.since
 
 
-@dataclass(frozen=True, slots=True)
-class TimedOutcome:
+class TimedOutcome(Record):
     """The outcome of a call to GitHub, together with the time at which it arrived."""
 
     outcome: Outcome
@@ -82,8 +81,7 @@ async def _refuse_to_send(call: Call) -> TimedOutcome:
     raise BrokenInvariant(f"nobody sends {call.method} {call.path}")
 
 
-@dataclass(frozen=True, slots=True)
-class WriteTask:
+class WriteTask(Record):
     """One action to perform on GitHub, with everything that is needed to perform it."""
 
     id: ActionId
@@ -121,8 +119,7 @@ class WriteTask:
     run_concurrently: RunConcurrently = run_in_turn
 
 
-@dataclass(frozen=True, slots=True)
-class WritePerformed:
+class WritePerformed(Record):
     """The result of an action that is done. Its fields correspond to those of the receipt ``Done``."""
 
     status: int
@@ -143,8 +140,7 @@ class WritePerformed:
     """The issue that the action has opened. It goes into the log as an event of its own, with the receipt."""
 
 
-@dataclass(frozen=True, slots=True)
-class WritePostponed:
+class WritePostponed(Record):
     """The result of an action that has to be tried again, but not before ``retry_at``."""
 
     reason: str
@@ -155,8 +151,7 @@ class WritePostponed:
     """Whether nothing went wrong, so that the postponement needs no warning."""
 
 
-@dataclass(frozen=True, slots=True)
-class GivenUp:
+class GivenUp(Record):
     """The result of an action that is abandoned, since a retry would not help or the retries have timed out."""
 
     reason: str
@@ -165,8 +160,7 @@ class GivenUp:
     """The HTTP status with which GitHub refused the action, if it did."""
 
 
-@dataclass(frozen=True, slots=True)
-class FinalCheckResult:
+class FinalCheckResult(Record):
     """The result of the final check of a retried write: no earlier write can appear any more."""
 
     twins_removed: int = 0

@@ -7,7 +7,8 @@ the disk.
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 from contextlib import AsyncExitStack
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 from enum import Enum
 
 from bot.api.shared_socket import SharedSocket

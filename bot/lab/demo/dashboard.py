@@ -1,7 +1,7 @@
 """The dashboard of the demo. Its socket outlives the bot, so its address stays when that is killed."""
 
 from contextlib import AsyncExitStack
-from dataclasses import replace
+from copy import replace
 
 from bot.api.server import open_listening_socket
 from bot.app.wiring import ReplicaAdapters

@@ -7,7 +7,7 @@ from contextlib import suppress
 
 from bot.app.wiring import Bot
 from bot.basics.errors import Outage
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import DeliveryId, ReplicaId
 from bot.cluster.pbft.runner import PBFT_TOPIC, approve_everything
 from bot.consensus.pbft.committee import Committee

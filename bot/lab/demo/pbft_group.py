@@ -3,7 +3,7 @@
 import asyncio
 import sys
 from contextlib import AsyncExitStack
-from dataclasses import replace
+from copy import replace
 from itertools import cycle
 from pathlib import Path
 

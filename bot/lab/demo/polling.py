@@ -1,6 +1,7 @@
 """A demo run in which no webhook reaches ecos: whose token it has, how often it asks, and when it has seen all."""
 
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from enum import StrEnum
 
 from bot.app.wiring import Bot

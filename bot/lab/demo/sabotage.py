@@ -5,7 +5,8 @@ Production code does not know it.
 """
 
 from collections.abc import Sequence
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 
 from bot.basics.vocabulary import Index, Instant, IssueId, Term
 from bot.github.port import Call, GitHub, GitHubAnswer, Outcome

@@ -1,7 +1,7 @@
 """The story ``showcase``: the pages that visitors are sent to, and how it is loaded for them."""
 
 from collections.abc import Sequence
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.errors import Misconfigured
 from bot.crews.install_check import check_crewai

@@ -2,7 +2,7 @@
 
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, asynccontextmanager
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import Duration
 from bot.config.folder import get_bot_address_path, get_operator_token_path

@@ -3,8 +3,10 @@
 from collections.abc import Callable, Mapping
 from typing import Any
 
+from msgspec import field
+
 from bot.basics.errors import BrokenInvariant
-from bot.basics.frozen import dataclass, field
+from bot.basics.record import Record
 from bot.basics.vocabulary import DeliveryId, Instant, IssueId, Permission
 from bot.lab.sandbox.caller import AsInstallation, AsUser, Caller
 from bot.lab.sandbox.changes.change import By, Change, Effect, Happening
@@ -17,8 +19,7 @@ TriedMerges = dict[IssueId, tuple[str, str | None]]
 """The head and the base with which GitHub has last tried the merge of each pull request that was read."""
 
 
-@dataclass(frozen=True, slots=True)
-class Call:
+class Call(Record):
     """``store``: the current state; ``listed``: what lists show, which is older under the fault ``stale_lists``."""
 
     store: Store
@@ -96,8 +97,7 @@ class Call:
         return names
 
 
-@dataclass(frozen=True, slots=True)
-class Outcome:
+class Outcome(Record):
     """``store`` is None if nothing changed; ``redeliver`` asks for one more attempt."""
 
     status: int

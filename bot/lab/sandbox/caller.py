@@ -7,7 +7,7 @@ from typing import Any
 
 import jwt
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, UserId
 from bot.lab.sandbox.model.records import App, Token
 from bot.lab.sandbox.model.refusal import Refusal
@@ -19,30 +19,26 @@ _SCOPED_TOKEN_KINDS = {"ghp_": "a Personal Access Token", "gho_": "an OAuth App"
 """What GitHub calls the tokens that have scopes, by their prefix."""
 
 
-@dataclass(frozen=True, slots=True)
-class AsApp:
+class AsApp(Record):
     def __str__(self) -> str:
         return "app"
 
 
-@dataclass(frozen=True, slots=True)
-class AsInstallation:
+class AsInstallation(Record):
     token: Token
 
     def __str__(self) -> str:
         return f"installation:{self.token.installation}"
 
 
-@dataclass(frozen=True, slots=True)
-class AsNobody:
+class AsNobody(Record):
     """Without credentials, one can read what is public, and take over an App that was just registered."""
 
     def __str__(self) -> str:
         return "nobody"
 
 
-@dataclass(frozen=True, slots=True)
-class AsUser:
+class AsUser(Record):
     user: UserId
     scoped_token_kind: str | None = None
     """What GitHub calls the token, if it is of a kind that has scopes."""

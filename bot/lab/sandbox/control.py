@@ -5,7 +5,8 @@
 
 import json
 from collections.abc import Callable, Mapping
-from dataclasses import fields, replace
+from copy import replace
+from dataclasses import fields
 from typing import Any
 
 from bot.basics.errors import UserMistake

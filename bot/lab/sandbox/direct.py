@@ -4,7 +4,8 @@ Like the real client, it authenticates, and follows redirects of reads. It must 
 """
 
 from collections.abc import Callable
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from urllib.parse import parse_qsl, unquote, urlsplit
 
 from bot.basics.vocabulary import HOUR, InstallationId, Instant

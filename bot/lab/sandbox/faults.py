@@ -7,7 +7,8 @@ run has the same faults.
 import hashlib
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 
 from bot.basics.vocabulary import DAY, Duration, Instant
 from bot.lab.sandbox.answers import http_date

@@ -1,6 +1,6 @@
 """Checks whether a call is allowed: who calls, what they can see, and which right is missing."""
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import RepoName
 from bot.lab.sandbox.call import Call, Outcome, can_see, check_running, reaches
 from bot.lab.sandbox.caller import AsApp, AsInstallation, AsNobody, AsUser

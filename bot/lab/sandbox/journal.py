@@ -3,16 +3,15 @@
 It is for the auditor. The world only writes it, and the pages for people show it.
 """
 
-from dataclasses import asdict
+from msgspec import to_builtins
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import DeliveryId, Instant
 from bot.lab.sandbox.changes.change import Effect
 from bot.lab.sandbox.shapes.json import Json
 
 
-@dataclass(frozen=True, slots=True)
-class Requested:
+class Requested(Record):
     """One API request. ``status``: the world's answer, even if the client never got it; ``effect``: what changed.
 
     A late write has another entry when it takes effect, with ``fault`` "late-write-landed" and the number of its
@@ -29,8 +28,7 @@ class Requested:
     fault: str | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class Acted:
+class Acted(Record):
     """Something a person did."""
 
     at: Instant
@@ -38,8 +36,7 @@ class Acted:
     effect: Effect
 
 
-@dataclass(frozen=True, slots=True)
-class Happened:
+class Happened(Record):
     """An event for the App; ``copies`` is 0 if it was lost on purpose."""
 
     at: Instant
@@ -49,8 +46,7 @@ class Happened:
     copies: int
 
 
-@dataclass(frozen=True, slots=True)
-class Delivered:
+class Delivered(Record):
     """The result of one attempt; status 0 means refused or timed out."""
 
     at: Instant
@@ -73,4 +69,4 @@ def as_json(entry: Entry) -> Json:
             kind = "event"
         case Delivered():
             kind = "delivery"
-    return {"type": kind} | asdict(entry)
+    return {"type": kind, **to_builtins(entry)}

@@ -7,7 +7,7 @@ https://docs.github.com/rest/using-the-rest-api/rate-limits-for-the-rest-api
 
 from collections.abc import Mapping, Sequence
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Duration, Instant
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.shapes.json import Json
@@ -23,8 +23,7 @@ PULLS_IN_A_ROW = 9
 """The most pull requests within a sixth of a minute. Reports name the tenth in a row, but no time."""
 
 
-@dataclass(frozen=True, slots=True)
-class Limits:
+class Limits(Record):
     """``None`` switches a limit off. ``minute`` and ``hour``: their length here (ms).
 
     Without both limits on content, there is none on issues and pull requests either.
@@ -42,8 +41,7 @@ class Limits:
         return replace(self, minute=minute, hour=hour)
 
 
-@dataclass(frozen=True, slots=True)
-class Usage:
+class Usage(Record):
     """What one caller has used: requests since ``since``, and when it created content, issues and pulls."""
 
     since: Instant

@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass, field
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import DeliveryId, Duration, Instant
 from bot.lab.sandbox.changes.change import Happening
 from bot.lab.sandbox.faults import FaultPlan, delays, within

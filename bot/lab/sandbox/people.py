@@ -1,7 +1,7 @@
 """Performs the acts of people, if GitHub would allow them."""
 
 from collections.abc import Mapping
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import CommentId, Instant, IssueId, IssueRef, ItemKind, Permission, RepoId, RepoName, UserId
 from bot.lab.sandbox import acts

@@ -1,10 +1,9 @@
 """The pages that a demo suggests to its visitors."""
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 
 
-@dataclass(frozen=True, slots=True)
-class Stop:
+class Stop(Record):
     """``/try/NAME`` leads to ``address``, or waits while that is None. So it can be printed before its page exists."""
 
     name: str
@@ -13,8 +12,7 @@ class Stop:
     address: str | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class Tour:
+class Tour(Record):
     """While it is ``loading``, the pages only say so: a visitor's act could make the story impossible."""
 
     stops: tuple[Stop, ...] = ()

@@ -6,15 +6,16 @@ No types of a web framework may be used here: ``shell.py`` converts them.
 from collections.abc import Mapping
 from typing import Literal, Protocol
 
-from bot.basics.frozen import dataclass, field
+from msgspec import field
+
+from bot.basics.record import Record
 from bot.basics.vocabulary import DeliveryId, Instant
 
 AbsenceKind = Literal["timeout-before", "timeout-after", "broken-late"]
 """Not done, no answer; done, no answer; connection broken, done later."""
 
 
-@dataclass(frozen=True, slots=True)
-class Request:
+class Request(Record):
     """One HTTP request. ``path`` has no prefix and is decoded; header names are lower case."""
 
     method: str
@@ -24,8 +25,7 @@ class Request:
     body: bytes = b""
 
 
-@dataclass(frozen=True, slots=True)
-class Response:
+class Response(Record):
     """One HTTP answer; header names are lower case."""
 
     status: int
@@ -33,13 +33,11 @@ class Response:
     body: bytes
 
 
-@dataclass(frozen=True, slots=True)
-class Answered:
+class Answered(Record):
     response: Response
 
 
-@dataclass(frozen=True, slots=True)
-class NoAnswer:
+class NoAnswer(Record):
     """What the client sees of a fault: a time-out or a broken connection."""
 
     kind: AbsenceKind
@@ -48,8 +46,7 @@ class NoAnswer:
 Answer = Answered | NoAnswer
 
 
-@dataclass(frozen=True, slots=True)
-class Webhook:
+class Webhook(Record):
     """One attempt to deliver a webhook. It has no URL: the server knows the bot's address."""
 
     guid: DeliveryId

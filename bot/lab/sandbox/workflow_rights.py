@@ -1,6 +1,6 @@
 """Who may add or change a workflow file, and GitHub's words for those who may not."""
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.lab.sandbox.caller import AsInstallation, AsUser, Caller
 from bot.lab.sandbox.model.commits import changes
 from bot.lab.sandbox.model.records import Branch
@@ -10,8 +10,7 @@ from bot.lab.sandbox.model.store import Store
 WORKFLOW_FOLDER = ".github/workflows/"
 
 
-@dataclass(frozen=True, slots=True)
-class MissingWorkflowRight:
+class MissingWorkflowRight(Record):
     """What GitHub calls a token that may not write workflows, and the right that it lacks."""
 
     token_kind: str

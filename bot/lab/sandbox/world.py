@@ -5,7 +5,7 @@ It never waits, reads no clock and sends nothing: its caller does.
 
 from typing import Any
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Duration, Instant, RepoId
 from bot.lab.sandbox import faults, limits
 from bot.lab.sandbox.acts import Act, EndWorkflow

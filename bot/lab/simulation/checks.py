@@ -7,7 +7,8 @@ reads the disks.
 import re
 from bisect import bisect_right
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from typing import Protocol
 
 from bot.basics.vocabulary import Index, Term

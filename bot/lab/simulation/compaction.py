@@ -5,7 +5,7 @@ not read an entry before ``Kept.first``.
 """
 
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
+from copy import replace
 from struct import Struct
 
 from bot.basics.errors import BrokenInvariant

@@ -5,7 +5,7 @@ A change is there as a whole or not at all, and never without those before it.
 
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Index, Term
 from bot.consensus.raft.entry import RaftSnapshot
 from bot.log.errors import NotCommitted, OutcomeUnknown
@@ -26,23 +26,20 @@ class Failure(StrEnum):
 _ONCE = (codec.get_kind_name(Received),)
 
 
-@dataclass(frozen=True, slots=True)
-class Kept:
+class Kept(Record):
     """A snapshot without its data, which is the history; the member's entries begin with ``first``."""
 
     snapshot: RaftSnapshot
     first: Index
 
 
-@dataclass(frozen=True, slots=True)
 class Keeping(Change):
     """A change that also stores another snapshot."""
 
     kept: Kept | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class _Undo:
+class _Undo(Record):
     """The state before one change: ``cut`` came after ``kept`` slots, and ``settled`` of them were committed.
 
     ``records``: the old values of those that it wrote.

@@ -1,7 +1,7 @@
 """Records what was asked, answered and applied, for the checks at the end."""
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import Index, Term
 from bot.cluster.raft.driver import CallResult

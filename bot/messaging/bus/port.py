@@ -7,7 +7,7 @@ raises Outage if the bus does not work at present, and may be called again later
 from collections.abc import Sequence
 from typing import Protocol
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import DAY, Duration
 
 MAX_MESSAGE_BYTES = 64 * 1024
@@ -18,8 +18,7 @@ MESSAGE_RETENTION_MS = Duration(30 * DAY)
 """How long a message stays after it was published. It stays longer if a consumer group has not acknowledged it."""
 
 
-@dataclass(frozen=True, slots=True)
-class BusMessage:
+class BusMessage(Record):
     """A message to publish on a topic."""
 
     id: str
@@ -29,8 +28,7 @@ class BusMessage:
         assert len(self.body) <= MAX_MESSAGE_BYTES, f"message {self.id} is too large"
 
 
-@dataclass(frozen=True, slots=True)
-class Delivery:
+class Delivery(Record):
     """A message that a consumer group has received from a topic."""
 
     position: str

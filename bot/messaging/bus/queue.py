@@ -8,14 +8,14 @@ are written only once for all buses.
 import random
 import uuid
 from collections.abc import Callable
-from dataclasses import replace
+from copy import replace
 from enum import IntEnum, StrEnum
 
 import structlog
 
 from bot.basics.backoff import compute_backoff
 from bot.basics.errors import BrokenInvariant, Outage
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Duration, Instant
 from bot.messaging.bus.port import Bus
 from bot.record import codec
@@ -37,8 +37,7 @@ class JobState(StrEnum):
     """The job has used up its attempts, and runs again only after a retry."""
 
 
-@dataclass(frozen=True, slots=True)
-class JobRow:
+class JobRow(Record):
     """One job as ``ecos jobs`` lists it."""
 
     id: str
@@ -50,8 +49,7 @@ class JobRow:
     reason: str
 
 
-@dataclass(frozen=True, slots=True)
-class QueuedJob:
+class QueuedJob(Record):
     """An entry of a queue, which names a piece of work but does not contain its input."""
 
     id: str
@@ -69,8 +67,7 @@ class QueuedJob:
     """Why the last attempt failed."""
 
 
-@dataclass(frozen=True, slots=True)
-class QueueLimits:
+class QueueLimits(Record):
     """The lease time and the retry settings of a queue."""
 
     lease: Duration = Duration(30_000)

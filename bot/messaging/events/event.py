@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Mapping
 
 from bot.basics.errors import UserMistake
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, ItemKind, ItemState, RepoId
 from bot.config.values import quote_for_error
 from bot.state.events import EVENT_SOURCES, Scalar
@@ -11,8 +11,7 @@ from bot.state.events import EVENT_SOURCES, Scalar
 EVENT_TYPE_PREFIX = "ecos."
 
 
-@dataclass(frozen=True, slots=True)
-class EventItem:
+class EventItem(Record):
     """The issue or pull request that an event is about."""
 
     repository: str
@@ -28,8 +27,7 @@ class EventItem:
         return f"{self.repository}#{self.number}"
 
 
-@dataclass(frozen=True, slots=True)
-class FeedEvent:
+class FeedEvent(Record):
     """A change to an issue or pull request, as one reader receives it."""
 
     id: str

@@ -10,7 +10,7 @@ from functools import lru_cache
 from typing import Any
 
 from bot.basics.errors import UserMistake
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant
 from bot.config.values import quote_for_error
 from bot.messaging.events.event import EVENT_TYPE_PREFIX, FeedEvent
@@ -21,8 +21,7 @@ _EPOCH = datetime.fromtimestamp(0, UTC)
 _MILLISECOND = timedelta(milliseconds=1)
 
 
-@dataclass(frozen=True, slots=True)
-class EventFormat:
+class EventFormat(Record):
     """A JSON format for events, defined by how it wraps a CloudEvent."""
 
     wrap: Callable[[Mapping[str, Any]], Any]

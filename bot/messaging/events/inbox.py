@@ -1,7 +1,7 @@
 """Reads an inbox: the events about one holder's claims since the holder last looked."""
 
 from contextlib import suppress
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 from bot.basics.errors import Outage, UserMistake

@@ -4,7 +4,7 @@ import hmac
 from collections.abc import Callable, Iterator
 from itertools import count
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Index, Instant, IssueId, RepoId
 from bot.messaging.events.event import EventItem, FeedEvent
 from bot.record import codec
@@ -16,8 +16,7 @@ EventPosition = tuple[Index, int]
 EVENT_ID_LENGTH = 24
 
 
-@dataclass(frozen=True, slots=True)
-class EventRecord:
+class EventRecord(Record):
     """A stored change with its event id and its position in the log, before it is filtered for a reader."""
 
     id: str

@@ -3,10 +3,10 @@
 import asyncio
 from collections.abc import Mapping
 from contextlib import suppress
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.errors import EcosError, Outage, UserMistake
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.config.values import quote_for_error
 from bot.messaging.bus.queue import JobRow, JobState
 from bot.messaging.group import LEADER_POLL_SECONDS, ReplicaGroup
@@ -28,8 +28,7 @@ LOCAL_WORKER_NAME = "(ecos serve)"
 """The name of the worker in a bot that runs alone. No token can have it."""
 
 
-@dataclass(frozen=True, slots=True)
-class Take:
+class Take(Record):
     """A worker's request for the next job of a queue."""
 
     queue: str
@@ -122,8 +121,7 @@ class JobBoard:
         raise UserMistake(f"there is no job {quote_for_error(job_id)}; `ecos jobs` lists them")
 
 
-@dataclass(frozen=True, slots=True)
-class InProcessJobSource:
+class InProcessJobSource(Record):
     """The ``JobSource`` of the workers that run in a bot's own process."""
 
     board: JobBoard

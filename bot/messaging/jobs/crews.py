@@ -3,12 +3,14 @@
 import asyncio
 import json
 from collections.abc import Callable
-from dataclasses import replace
+from copy import replace
 from itertools import count
 from typing import Any
 
+from msgspec import Struct
+
 from bot.basics.errors import Misconfigured
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import DraftId
 from bot.crews import due_steps, strict_json
 from bot.crews.port import Crews, Finished, Job, Step
@@ -25,8 +27,7 @@ from bot.state.views import get_issue_ref
 from bot.text.plain import MAX_QUOTATION_CHARS, to_plain_line
 
 
-@dataclass(frozen=True, slots=True)
-class _CrewInput:
+class _CrewInput(Record):
     """What a worker gets for a crew run. The brief and the steps are JSON."""
 
     draft: DraftId
@@ -35,8 +36,7 @@ class _CrewInput:
     allowance: ModelUsage
 
 
-@dataclass(frozen=True, slots=True)
-class _CrewProgress:
+class _CrewProgress(Record):
     """What a worker reports about a crew run so far."""
 
     steps: list[str]
@@ -52,8 +52,7 @@ class _CrewProgress:
     """The model as in ``Finished``, or None until the crew run has ended."""
 
 
-@dataclass(slots=True)
-class _CrewRunHandler:
+class _CrewRunHandler(Struct):
     """The bot's side of a queued crew run: it gives workers their input, and validates and keeps their progress."""
 
     job: Job
@@ -121,8 +120,7 @@ class _CrewRunHandler:
         self.on_step(step)
 
 
-@dataclass(frozen=True, slots=True)
-class QueuedCrews:
+class QueuedCrews(Record):
     """Implements ``Crews`` by putting each crew run into a job queue, from which workers take it."""
 
     dispatcher: JobDispatcher

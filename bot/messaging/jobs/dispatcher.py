@@ -10,9 +10,9 @@ from time import monotonic
 from typing import Any, Protocol
 
 import structlog
+from msgspec import Struct
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Duration, ReplicaId
 from bot.messaging.bus.queue import MAX_JOBS, JobQueue, JobState, QueuedJob
 from bot.messaging.group import LEADER_CHANGE_MESSAGE, ReplicaGroup
@@ -50,8 +50,7 @@ class JobHandler(Protocol):
         """
 
 
-@dataclass(slots=True)
-class _PendingJob:
+class _PendingJob(Struct):
     """A job that a coroutine is waiting for, with its handler and its current lease."""
 
     job: QueuedJob

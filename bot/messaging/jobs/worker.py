@@ -3,12 +3,14 @@
 import asyncio
 from collections.abc import Awaitable, Callable, Coroutine
 from contextlib import suppress
-from dataclasses import replace
+from copy import replace
 from enum import StrEnum
 from typing import Any, Protocol, cast
 
+from msgspec import Struct
+
 from bot.basics.errors import EcosError, Misconfigured, Outage, UserMistake
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Duration
 from bot.system.notifier import Notifier
 
@@ -20,8 +22,7 @@ RETRY_DELAY_SECONDS = 1.0
 """The delay before the next try after an outage."""
 
 
-@dataclass(frozen=True, slots=True)
-class JobAssignment:
+class JobAssignment(Record):
     """A job that has been leased to a worker, with its input."""
 
     job: str
@@ -40,8 +41,7 @@ class JobStage(StrEnum):
     STOPPED = "stopped"
 
 
-@dataclass(frozen=True, slots=True)
-class Report:
+class Report(Record):
     """A worker's heartbeat or final message about its job."""
 
     lease: str
@@ -51,15 +51,13 @@ class Report:
     reason: str = ""
 
 
-@dataclass(frozen=True, slots=True)
-class JobClaimResponse:
+class JobClaimResponse(Record):
     """The response to a request for a job. Its assignment is None if there was no job."""
 
     assignment: JobAssignment | None
 
 
-@dataclass(frozen=True, slots=True)
-class ReportWithQueue:
+class ReportWithQueue(Record):
     """A worker's report, together with the name of the queue that the job is from."""
 
     queue: str
@@ -92,8 +90,7 @@ JobPerformer = Callable[[Any, ProgressCallback], Coroutine[Any, Any, Any]]
 """A function that carries out a job: it gets the input and a progress callback, and returns the whole output."""
 
 
-@dataclass(slots=True)
-class JobWorker:
+class JobWorker(Struct):
     """Claims jobs from a source and performs them, one at a time."""
 
     name: str

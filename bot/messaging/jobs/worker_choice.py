@@ -2,13 +2,12 @@
 
 from collections.abc import Iterable
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import ReplicaId
 from bot.messaging.bus.queue import JobState, QueuedJob
 
 
-@dataclass(frozen=True, slots=True)
-class WorkerInfo:
+class WorkerInfo(Record):
     """Describes a process that asks for jobs."""
 
     name: str

@@ -12,7 +12,8 @@ from collections.abc import Callable, Iterator
 from heapq import heappop, heappush
 from operator import itemgetter
 
-from bot.basics.frozen import dataclass, field
+from msgspec import Struct, field
+
 from bot.basics.vocabulary import Index, InstallationId, Instant, IssueId, RepoId
 from bot.orchestrator.act.write_kind import WritePriority
 from bot.orchestrator.act.write_table import get_write_kind, index_write_kinds
@@ -28,8 +29,7 @@ QueueEntry = tuple[WritePriority, tuple[Index, int], ActionId]
 """An action in the heap of its group. Entries sort by priority, then by the order of the log."""
 
 
-@dataclass(slots=True)
-class _ActionGroup:
+class _ActionGroup(Struct):
     """The due and running actions of one kind in one installation."""
 
     ready: dict[RepoId, list[QueueEntry]] = field(default_factory=dict)

@@ -6,7 +6,8 @@ attempt find what it may have left on GitHub.
 
 from collections.abc import Callable
 
-from bot.basics.frozen import dataclass
+from msgspec import Struct
+
 from bot.basics.vocabulary import Instant
 from bot.github.pacer import creates_content, opens_issue
 from bot.github.port import Call, GitHubAnswer
@@ -38,8 +39,7 @@ class WriteDelayed(Exception):
         self.until = until
 
 
-@dataclass(slots=True)
-class ActionRun:
+class ActionRun(Struct):
     """Sends the calls of one action to GitHub, and logs the attempt before the first write."""
 
     context: WorkerContext

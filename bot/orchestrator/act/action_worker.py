@@ -6,9 +6,9 @@ would raise it too, and the other actions would never run.
 """
 
 from collections.abc import Callable, Mapping
-from dataclasses import replace
+from copy import replace
 from functools import partial
-from typing import TypeGuard, assert_never
+from typing import TypeGuard, assert_never, cast
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import Instant, RepoId, Term, UserId
@@ -303,7 +303,7 @@ class ActionWorker:
             self._warn_once(action, pending, outcome.refusal, context.warn)
         entry = _build_outcome_entry(action, pending.cause, context.term, outcome)
         if not isinstance(entry, SettledEntry):
-            entry = replace(entry, at=context.now, refused=refused)
+            entry = cast("Done | Failed", replace(entry, at=context.now, refused=refused))
         batch = [context.payload_cache.encode(entry, pending.cause, ())]
         opened = outcome.opened if isinstance(outcome, WritePerformed) else None
         if opened and (opening := build_opening_entry(opened, context.state, self._dependencies.salt)):

@@ -1,7 +1,7 @@
 """Defines the write that closes or reopens an issue, which several features' actions share."""
 
 from collections.abc import Callable
-from dataclasses import replace
+from copy import replace
 
 from bot.github.port import Call
 from bot.github.writes.single_call import (

@@ -4,7 +4,7 @@ The text is rendered from the current state, as late as possible, since what may
 """
 
 from collections.abc import Mapping
-from dataclasses import replace
+from copy import replace
 from operator import is_
 
 from bot.basics.vocabulary import HOUR, Instant, RepoId, UserId

@@ -4,7 +4,7 @@ from collections.abc import Awaitable, Callable, Sequence
 from enum import IntEnum, StrEnum
 from typing import Any
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant
 from bot.github.writes.task import FinalCheckResult, SettleResult, WritePerformed, WriteResult, WriteTask
 from bot.orchestrator.runtime.context import WorkerContext
@@ -74,8 +74,7 @@ def _skip_empty_refresh(task: WriteTask, state: State) -> WritePerformed | None:
     return None if has_content or is_on_github else WritePerformed(status=0, as_of=task.as_of, already=True)
 
 
-@dataclass(frozen=True, slots=True)
-class WriteKind[ActionT: Action]:
+class WriteKind[ActionT: Action](Record):
     """Describes how the actions of one class are performed on GitHub. ``RefreshItemAspect`` has one of these for each
     ``aspect``.
     """

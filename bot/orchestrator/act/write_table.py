@@ -3,7 +3,7 @@
 A test fails if a class of action or an aspect has none.
 """
 
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 from bot.basics.registry import Registry, cache_until_registries_change

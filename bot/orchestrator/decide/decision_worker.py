@@ -9,9 +9,10 @@ from collections import deque
 from collections.abc import Callable, Hashable
 from typing import Protocol, TypeGuard
 
+from msgspec import Struct, field
+
 from bot.basics.backoff import compute_backoff
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass, field
 from bot.basics.vocabulary import Duration, InstallationId, Instant, RepoId
 from bot.github.limits import is_rate_limited
 from bot.github.port import Call, GitHubAnswer, Outcome
@@ -42,8 +43,7 @@ from bot.state.slice import build_slice, list_key_versions
 RESPONSE_CACHE_TTL = Duration(60_000)
 
 
-@dataclass(slots=True)
-class ResponseCache:
+class ResponseCache(Struct):
     """Caches GitHub's responses for one cause for :data:`RESPONSE_CACHE_TTL`, so that a retry repeats only
     the failed calls.
 
@@ -87,8 +87,7 @@ class SurveyBarrier(Protocol):
         """Return whether the causes of ``installation`` must wait."""
 
 
-@dataclass(slots=True)
-class _CauseInProgress:
+class _CauseInProgress(Struct):
     """The retry counters and cached responses of one cause while it is being decided.
 
     It implements ``GatherSources``.

@@ -6,8 +6,10 @@ names.
 
 from collections.abc import Callable
 
+from msgspec import Struct, field
+
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass, field
+from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId, InstallationId, Instant, IssueRef, RepoId, UserId
 from bot.commands.command import Doctor
 from bot.github import reader
@@ -38,8 +40,7 @@ from bot.state.imports import is_scan_installation, is_token_installation
 from bot.state.model import State
 
 
-@dataclass(frozen=True, slots=True)
-class GatheredInputs:
+class GatheredInputs(Record):
     """The inputs that were gathered for one decision."""
 
     state: State
@@ -70,8 +71,7 @@ class GatheredInputs:
         )
 
 
-@dataclass(slots=True)
-class GatherDependencies:
+class GatherDependencies(Struct):
     """What gathering may use: the current state, random salts, the clock, and ecos's own account."""
 
     state: Callable[[], State]

@@ -6,7 +6,7 @@ the state that is read.
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import (
     FOREVER,
     CommentId,
@@ -72,8 +72,7 @@ If the items are new, fewer than this fit into one log entry.
 """
 
 
-@dataclass(frozen=True, slots=True)
-class LookupInputs:
+class LookupInputs(Record):
     """What the lookups for a decision use besides the state."""
 
     contents: Mapping[TextId, str]

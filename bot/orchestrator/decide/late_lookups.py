@@ -7,7 +7,7 @@ each. All functions may raise Outage.
 from collections.abc import Callable, Sequence
 from functools import partial
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import HOUR, Duration, InstallationId, Instant, IssueId, IssueRef, ItemState, Permission
 from bot.commands.command import Command
 from bot.github import changes, listing, reader
@@ -178,8 +178,7 @@ async def _find_changes(read_text: TextUpdate, thread: _ItemHistoryReader) -> tu
     return tuple(found_changes)
 
 
-@dataclass(frozen=True, slots=True)
-class _ItemHistoryReader:
+class _ItemHistoryReader(Record):
     """Reads from GitHub what has happened to one item after the time ``since``."""
 
     id: IssueId

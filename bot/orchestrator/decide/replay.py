@@ -5,10 +5,10 @@ read something that it must not read, or was changed without a new ``RULES_VERSI
 """
 
 from collections.abc import Iterable, Iterator
-from dataclasses import replace
+from copy import replace
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Index
 from bot.orchestrator.inputs.situation import build_situation_if_current, build_text_request
 from bot.orchestrator.inputs.text_parsing import fetch_and_parse_texts
@@ -36,8 +36,7 @@ class ReplayOutcome(StrEnum):
     """The decision had no effect: its inputs had changed, or its cause was decided already."""
 
 
-@dataclass(frozen=True, slots=True)
-class ReplayResult:
+class ReplayResult(Record):
     """The result of replaying the decision at ``index``."""
 
     index: Index

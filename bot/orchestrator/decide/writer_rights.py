@@ -5,7 +5,8 @@ Each permission is fetched once, or taken from the list of collaborators.
 
 from collections.abc import Awaitable, Callable
 
-from bot.basics.frozen import dataclass, field
+from msgspec import Struct, field
+
 from bot.basics.vocabulary import Permission, UserId, Visibility
 from bot.github import reader
 from bot.github.port import Call, Outcome
@@ -15,8 +16,7 @@ from bot.state.imports import is_scan_installation
 from bot.state.model import Repository
 
 
-@dataclass(slots=True)
-class PermissionCache:
+class PermissionCache(Struct):
     """The known permissions of users in one repository."""
 
     known: dict[UserId, Permission] = field(default_factory=dict)

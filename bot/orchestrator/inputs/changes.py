@@ -6,7 +6,7 @@ action runs.
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, Relation, RepoId
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.inputs.visibility import ReaderVisibility, build_reader_visibility, get_link_repos
@@ -28,8 +28,7 @@ RequiredRepos = frozenset[RepoId]
 """The repositories that a reader must know of to see something."""
 
 
-@dataclass(frozen=True, slots=True)
-class VisibleChange:
+class VisibleChange(Record):
     """A change at one item, with the repositories that a reader must know of to see it."""
 
     item: IssueId
@@ -43,8 +42,7 @@ class VisibleChange:
     """Whether readers must also know of one of the repositories that the event is about."""
 
 
-@dataclass(frozen=True, slots=True)
-class DecisionChanges:
+class DecisionChanges(Record):
     """Everything that one decision changes, as input for the rules that keep something up to date on GitHub."""
 
     before: State

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterable, Iterator
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import OPERATOR_LOGIN, Duration, Instant, IssueId, Permission, RepoId, TextId, UserId
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.catalogue import get_command_spec
@@ -30,8 +30,7 @@ DASHBOARD_OPERATOR = Actor(OPERATOR, OPERATOR_LOGIN)
 """The operator as a user of the dashboard, signed in with the key that the terminal printed."""
 
 
-@dataclass(frozen=True, slots=True)
-class Speaker:
+class Speaker(Record):
     """The person who gives a command, with their right and with the time, text and place of the command."""
 
     provenance: Provenance
@@ -73,8 +72,7 @@ class Speaker:
         return self.late is not None and self.at < later
 
 
-@dataclass(frozen=True, slots=True)
-class CommandAnswer:
+class CommandAnswer(Record):
     """The result of handling one command: a message for the reply, and the facts to record."""
 
     message: Message | None
@@ -90,8 +88,7 @@ class CommandAnswer:
     """The writes on GitHub that a command in a thread asks for, besides its reply."""
 
 
-@dataclass(frozen=True, slots=True)
-class CommandSubject:
+class CommandSubject(Record):
     """Describes what a command refers to. A command that is read late runs only if its subject has not changed."""
 
     items: tuple[ItemMention | None, ...] = ()
@@ -120,8 +117,7 @@ class CommandSubject:
     """For a command without a reply: words by which a later comment of ecos shows that it ran."""
 
 
-@dataclass(frozen=True, slots=True)
-class CommandHandler[AnyCommand: Command]:
+class CommandHandler[AnyCommand: Command](Record):
     """Says how one class of command is carried out, and what the decision needs to know in advance."""
 
     command: type[AnyCommand]

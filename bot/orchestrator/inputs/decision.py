@@ -1,12 +1,11 @@
 """Defines the result of a rule: the facts that it found, and the actions to take. A rule never acts itself."""
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.record.action import Action
 from bot.record.fact import Fact
 
 
-@dataclass(frozen=True, slots=True)
-class Decision:
+class Decision(Record):
     """The facts that a rule found, and the actions that it asks for."""
 
     facts: tuple[Fact, ...] = ()

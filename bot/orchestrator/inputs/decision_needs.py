@@ -4,7 +4,7 @@ from collections.abc import Awaitable, Callable, Iterable
 from typing import Protocol
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.registry import Registry
 from bot.basics.vocabulary import InstallationId, Instant, IssueId, RepoName, UserId
 from bot.commands.command import Command
@@ -29,8 +29,7 @@ class GatherSources(Protocol):
         """Fetch the requested texts from the side table, and parse them."""
 
 
-@dataclass(frozen=True, slots=True)
-class AwaitedItem:
+class AwaitedItem(Record):
     """An item whose state a decision checks on GitHub, with the data that is needed to fetch it.
 
     It is a dependency of an open item, or the item of a ``ItemPollDue``.
@@ -41,8 +40,7 @@ class AwaitedItem:
     installation: InstallationId
 
 
-@dataclass(frozen=True, slots=True)
-class GatherRequest:
+class GatherRequest(Record):
     """Describes the decision for which data is being gathered."""
 
     cause: str
@@ -76,8 +74,7 @@ GatheredDetails = tuple[tuple[FeatureDetail, ...], tuple[Text, ...]]
 """The details that a feature gathered, and the new texts that they name."""
 
 
-@dataclass(frozen=True, slots=True)
-class DecisionNeeds:
+class DecisionNeeds(Record):
     """The functions by which a feature says what its decisions need. Each of them may return nothing."""
 
     keys: Callable[[Inbound, State], Iterable[str]]

@@ -9,7 +9,7 @@ reverted to the older text in an edit whose webhook is late.
 from collections.abc import Iterator, Mapping
 from operator import attrgetter
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, TextId, UserId
 from bot.record.action import Restore
 from bot.record.fact import ItemBodyTextSeen
@@ -74,8 +74,7 @@ def list_texts_to_compare(inbound: Inbound, state: State, own_user: UserId) -> I
     yield from (text for text in text_ids if text is not None)
 
 
-@dataclass(frozen=True, slots=True)
-class _BodyEdit:
+class _BodyEdit(Record):
     """One edit of a body, together with the content of its texts."""
 
     seen: ItemBodyTextSeen

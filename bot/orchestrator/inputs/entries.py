@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Iterator
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import IssueId, UserId
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.situation import Situation, TextUpdate
@@ -45,8 +45,7 @@ def resolve_outline(
     )
 
 
-@dataclass(frozen=True, slots=True)
-class OutlineResolver:
+class OutlineResolver(Record):
     """Resolves the mentions in the outline of one plan to the ids of items."""
 
     plan: IssueId

@@ -7,7 +7,7 @@ itself are skipped.
 
 from typing import assert_never
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import InstallationId, Instant, IssueId, ItemKind, RepoId, TextId, UserId
 from bot.orchestrator.inputs import page_parts
 from bot.record.fact import DELETED_TEXT_TIME
@@ -52,8 +52,7 @@ from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.model import State
 
 
-@dataclass(frozen=True, slots=True)
-class IncomingText:
+class IncomingText(Record):
     """A description or comment that an inbound contains, with its writer and how it relates to the known version."""
 
     origin: Origin

@@ -6,10 +6,10 @@ thread, all names resolve.
 """
 
 from collections.abc import Iterator
-from dataclasses import replace
+from copy import replace
 from operator import is_
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import InstallationId, IssueId, IssueRef, RepoId, RepoName
 from bot.record.inbound import RepositorySnapshot
 from bot.record.observed import AppIdentitySeen
@@ -83,8 +83,7 @@ def find_owner_installation(owner: str, state: State) -> InstallationId | None:
     )
 
 
-@dataclass(frozen=True, slots=True, eq=False)
-class ShortNameResolver:
+class ShortNameResolver(Record, eq=False):
     """Resolves the short repository names and aliases that may be used in a thread of ``where``.
 
     Names are looked up lazily. Two instances are equal if they were made from the same tables.

@@ -5,7 +5,7 @@ All functions are pure.
 
 from collections.abc import Iterator, Mapping
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import ItemKind, ItemState, TextId
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.incoming_text import get_inbound_item
@@ -25,8 +25,7 @@ from bot.text.relations import GrammarSettings
 from bot.text.reverts import find_reverted_pulls
 
 
-@dataclass(frozen=True, slots=True)
-class RevertClue:
+class RevertClue(Record):
     """What a pull request says that it reverts, and who may have written that."""
 
     stated: StatedRevert
@@ -35,8 +34,7 @@ class RevertClue:
     """Those whose triage rights make an edit count: the author, and the editor if GitHub names one."""
 
 
-@dataclass(frozen=True, slots=True)
-class PullClues:
+class PullClues(Record):
     """The issues that the title and the branch name of a pull request point to, and what it reverts."""
 
     pull: ItemSnapshot

@@ -5,7 +5,9 @@ The leader builds it after gathering, and a replay builds it from the log.
 
 from collections.abc import Mapping
 
-from bot.basics.frozen import dataclass, field, replace
+from msgspec import field
+
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Index, Instant, ItemKind, Permission, RepoId, TextId, UserId
 from bot.commands.added_lines import drop_items_listed_before, find_added_commands, find_reworded_remarks
 from bot.commands.command import CommandMistake
@@ -34,8 +36,7 @@ from bot.text.mentions import ItemMention
 from bot.text.relations import GrammarSettings
 
 
-@dataclass(frozen=True, slots=True)
-class ParsedText:
+class ParsedText(Record):
     """The links, commands and outline that the parser found in one text.
 
     It is a pure function of the text, the policy's words and the known names.
@@ -71,8 +72,7 @@ EMPTY_PARSED_TEXT = ParsedText()
 """The result of parsing a text that has no links or commands."""
 
 
-@dataclass(frozen=True, slots=True)
-class TextRequest:
+class TextRequest(Record):
     """Says which texts a decision needs, and how each of them is to be parsed."""
 
     texts: tuple[TextId, ...]
@@ -97,8 +97,7 @@ class TextRequest:
         return other is not None and own_values == (other.texts, other.parse, other.grammar, other.plans)
 
 
-@dataclass(frozen=True, slots=True)
-class ParsedTexts:
+class ParsedTexts(Record):
     """The fetched and parsed texts that answer a ``TextRequest``."""
 
     contents: Mapping[TextId, str]
@@ -109,8 +108,7 @@ class ParsedTexts:
     """The request that these texts answer."""
 
 
-@dataclass(frozen=True, slots=True)
-class TextUpdate:
+class TextUpdate(Record):
     """The new parts of one incoming text: its links if its words changed, and the commands that its writer added."""
 
     incoming: IncomingText
@@ -127,8 +125,7 @@ class TextUpdate:
         return frozenset(command.key for command in self.commands)
 
 
-@dataclass(frozen=True, slots=True)
-class Situation:
+class Situation(Record):
     """Everything that the rules may read to decide one cause."""
 
     cause: str

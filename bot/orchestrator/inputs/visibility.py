@@ -6,7 +6,7 @@ it, nor their timing. All functions are pure.
 
 from collections.abc import Iterable
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import RepoId
 from bot.orchestrator.inputs.incoming_text import get_changed_repositories
 from bot.record.inbound import Inbound, InstallationChanged
@@ -15,8 +15,7 @@ from bot.state.model import State
 from bot.state.visibility import may_readers_know
 
 
-@dataclass(frozen=True, slots=True)
-class ReaderVisibility:
+class ReaderVisibility(Record):
     """Tells what the readers of each repository may know of, before and after one decision."""
 
     before: State

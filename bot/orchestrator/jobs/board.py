@@ -9,8 +9,10 @@ from contextlib import contextmanager
 from itertools import count
 from typing import Any
 
+from msgspec import Struct
+
 from bot.basics.backoff import compute_backoff
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Duration, Instant, IssueId, Term
 from bot.orchestrator.jobs.job import Job, JobView, Readiness, Taker
 from bot.orchestrator.jobs.posted import PostedJob
@@ -34,8 +36,7 @@ MAX_PAUSE = Duration(300_000)
 TakerKey = tuple[str, str, bool]
 
 
-@dataclass(slots=True, eq=False)
-class Lease:
+class Lease(Struct, eq=False):
     """The right of one runner to do ``job`` and to report its result."""
 
     token: str
@@ -54,8 +55,7 @@ class Lease:
         return self.job.item
 
 
-@dataclass(frozen=True, slots=True)
-class _LastTry:
+class _LastTry(Record):
     version: str
     repeats: int
     faults: int
@@ -63,8 +63,7 @@ class _LastTry:
     ended_at: Instant
 
 
-@dataclass(slots=True)
-class _Connection:
+class _Connection(Struct):
     taker: Taker
     last_tries: dict[tuple[str, str], _LastTry]
     """They end with the connection, since a person who starts a runner again may have mended what it lacked."""

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterable
 from enum import Enum, auto
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Duration, Instant, IssueId, RepoId, TextId, UserId
 from bot.record.merge_tests import RepositoryPattern
 from bot.state.feature_tables.bookings import LimitSettings
@@ -24,8 +24,7 @@ class Readiness(Enum):
     """Nobody can take it yet, but a runner that is about to end should wait for it."""
 
 
-@dataclass(frozen=True, slots=True)
-class CodeOrigin:
+class CodeOrigin(Record):
     """Says that a job runs code which the agent of ``profile`` wrote."""
 
     profile: str
@@ -35,8 +34,7 @@ class CodeOrigin:
     """Whether ``was_wrapped`` is only the word of an agent's token."""
 
 
-@dataclass(frozen=True, slots=True)
-class TestedCommands:
+class TestedCommands(Record):
     """The commands that have tested the work in ``repository``, which a job must run again."""
 
     repository: str
@@ -46,8 +44,7 @@ class TestedCommands:
     """The runners that did the work. If their commands differ now, a person has changed them there."""
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class Job:
+class Job(Record, kw_only=True):
     """Something that a runner is to do, and that is no attempt."""
 
     kind: str
@@ -87,15 +84,13 @@ class Job:
         return self.kind, self.subject
 
 
-@dataclass(frozen=True, slots=True)
-class TakerReviewer:
+class TakerReviewer(Record):
     profile: str
     limits: LimitSettings
     has_wrapper: bool
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class Taker:
+class Taker(Record, kw_only=True):
     """One profile of a runner that asks for jobs."""
 
     agent: str
@@ -135,8 +130,7 @@ class Taker:
         return self.agent, self.runner, self.is_operators
 
 
-@dataclass(frozen=True, slots=True)
-class JobView:
+class JobView(Record):
     """What is known when the jobs are listed. It belongs to no caller, so it has all repositories."""
 
     state: State

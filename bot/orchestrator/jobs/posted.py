@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import RepoId
 from bot.orchestrator.jobs.job import Job
 from bot.record.draft import CrewFault

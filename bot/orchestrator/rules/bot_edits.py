@@ -1,6 +1,6 @@
 """Keeps the dependencies of a person's pull request when a bot without rights edits or deletes their text."""
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import ItemKind, Relation
 from bot.orchestrator.inputs.incoming_text import is_description_edit_by_bot
 from bot.orchestrator.inputs.situation import Situation

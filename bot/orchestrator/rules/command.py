@@ -5,7 +5,7 @@ Each command is answered once, and all commands of one text are answered in a si
 
 from collections.abc import Iterator, Sequence
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Permission, TextId
 from bot.commands import command as syntax
 from bot.commands.catalogue import get_command_spec

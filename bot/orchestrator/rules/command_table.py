@@ -6,7 +6,7 @@ A refusal reveals nothing: an item that is hidden from the thread is treated as 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.registry import Registry, cache_until_registries_change
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.commands import command as syntax
@@ -39,8 +39,7 @@ from bot.state.visibility import may_readers_know
 from bot.text.mentions import ItemMention
 
 
-@dataclass(frozen=True, slots=True)
-class LinkGuard:
+class LinkGuard(Record):
     """Lets a feature refuse commands that would remove a link which must stay.
 
     All three functions also get the items that the command may regroup.

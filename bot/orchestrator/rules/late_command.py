@@ -5,7 +5,7 @@ All functions are pure. ``decide/late_lookups.py`` asks GitHub what has changed.
 
 from hashlib import sha256
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.catalogue import get_command_spec

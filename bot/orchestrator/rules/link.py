@@ -6,7 +6,7 @@ It also notes the entries of the lists in an issue's description.
 from collections.abc import Iterable, Iterator
 from operator import attrgetter, itemgetter
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.blockers import list_stated_blockers

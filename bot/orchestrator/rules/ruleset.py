@@ -6,7 +6,7 @@ The last rules see all of these facts, and return what to do about them on GitHu
 
 from collections.abc import Callable
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.registry import Registry
 from bot.basics.vocabulary import ItemState
 from bot.orchestrator.inputs.changes import LastRule, compute_changes

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import InstallationId, Instant, ItemState, RepoName, Visibility
 from bot.orchestrator.inputs.admission import must_await_survey
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision

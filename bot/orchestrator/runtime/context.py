@@ -8,13 +8,13 @@ import asyncio
 from collections import deque
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import replace
+from copy import replace
 from functools import partial
 from typing import Any
 
-from bot.basics import frozen
+from msgspec import Struct
+
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import DraftId, Duration, Index, InstallationId, Instant, IssueId, RepoId, Term, TextId
 from bot.github.notices import ApiWarningTracker
 from bot.github.pacer import Pacer
@@ -78,8 +78,7 @@ async def run_in_thread[Result](work: Callable[[], Result]) -> Result:
     return await asyncio.to_thread(work)
 
 
-@dataclass(slots=True)
-class _StateWatch:
+class _StateWatch(Struct):
     """A subscription that sets ``signal`` whenever a selected part of the state is replaced."""
 
     observe: Callable[[State], object]
@@ -360,7 +359,7 @@ class WorkerContext:
         Disputed.
         """
         if self.fence is not None:
-            batch = tuple([frozen.replace(proposal, term=self.fence.term) for proposal in batch])
+            batch = tuple([replace(proposal, term=self.fence.term) for proposal in batch])
         while True:
             try:
                 receipts = await self._ports.log.append(batch)

@@ -5,15 +5,14 @@ The delays are kept only in memory. The work itself is in the log.
 
 from collections.abc import Mapping
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant
 
 MIN_PRUNE_THRESHOLD = 1_000
 """Expired delays are not dropped until more than this many delays are stored."""
 
 
-@dataclass(frozen=True, slots=True)
-class WorkDelay:
+class WorkDelay(Record):
     """The reason why a piece of work waits, and the time until which it waits."""
 
     why: str

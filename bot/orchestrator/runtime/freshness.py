@@ -8,7 +8,7 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable
 from typing import Protocol
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Duration, Index, InstallationId, Instant, RepoId, Term
 from bot.log.port import Fence
 from bot.orchestrator.runtime.github_contact import GitHubContact
@@ -23,8 +23,7 @@ MAX_WAIT_FOR_POLLING = Duration(200_000)
 NOT_READ_REASON = "not read again yet"
 
 
-@dataclass(frozen=True, slots=True)
-class StalenessSummary:
+class StalenessSummary(Record):
     """A summary of why ecos's state of some repositories may be out of date."""
 
     message: str
@@ -33,8 +32,7 @@ class StalenessSummary:
     """Whether these repositories keep failing, so that nobody should wait for them."""
 
 
-@dataclass(frozen=True, slots=True)
-class LeaderReport:
+class LeaderReport(Record):
     """The report in which the leader of ``term`` tells the other members of a group which repositories are stale."""
 
     term: Term | None = None
@@ -46,8 +44,7 @@ class LeaderReport:
     """The repositories whose import is still open, but has read all that GitHub shows."""
 
 
-@dataclass(frozen=True, slots=True)
-class _ImportFailure:
+class _ImportFailure(Record):
     """Records that the import of a repository is failing, since when, and why."""
 
     began: Index

@@ -1,15 +1,16 @@
 """Defines a replica's timeouts, retry delays, polling intervals and limits on concurrency."""
 
+from msgspec import field
+
 from bot.basics.backoff import compute_backoff
-from bot.basics.frozen import dataclass, field
+from bot.basics.record import Record
 from bot.basics.vocabulary import DAY, HOUR, Duration
 from bot.crews import settings
 from bot.github.writes.task import WriteTimeouts
 from bot.record.draft import PROPOSAL_EXPIRY, ModelUsage
 
 
-@dataclass(frozen=True, slots=True)
-class PollingSettings:
+class PollingSettings(Record):
     """Says how often ecos polls GitHub for each kind of change."""
 
     active: Duration = Duration(10_000)
@@ -54,8 +55,7 @@ SLOW_POLLING = PollingSettings(
 """The settings for polling in addition to webhooks, which finds the webhooks that GitHub never sent."""
 
 
-@dataclass(frozen=True, slots=True)
-class ReplicaLimits:
+class ReplicaLimits(Record):
     """The timeouts, intervals, budgets and limits on concurrency of one replica."""
 
     first_retry: Duration = Duration(1_000)

@@ -6,7 +6,7 @@ from enum import StrEnum
 from urllib.parse import quote
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.config.research import ResearchSettings
 from bot.text.relations import strip_accents
 
@@ -18,8 +18,7 @@ _ASCII_REPLACEMENTS = str.maketrans({"ł": "l", "ø": "o", "đ": "d", "ı": "i",
 _STOP_WORDS = re.compile("an?|the|of|in|on|for|to|and|or|not|andnot|with|by|via|l[ae]?|les|d[eu]?|des|et")
 
 
-@dataclass(frozen=True, slots=True)
-class Paper:
+class Paper(Record):
     """A research paper, as arXiv or Crossref describes it."""
 
     id: str
@@ -61,8 +60,7 @@ REQUEST_INTERVAL_SECONDS = {PaperService.CROSSREF: 1.0, PaperService.ARXIV: 3.0}
 """The seconds to wait between two requests to each service."""
 
 
-@dataclass(frozen=True, slots=True)
-class PaperQuery:
+class PaperQuery(Record):
     """One request to a paper service: for an ``id``, for a ``title`` with ``authors``, or for a ``page``
     about a ``domain``.
     """
@@ -99,8 +97,7 @@ async def _raise_not_configured(query: PaperQuery) -> tuple[Paper, ...]:
     raise ServiceUnavailable("no address is set")
 
 
-@dataclass(frozen=True, slots=True)
-class PaperLibrary:
+class PaperLibrary(Record):
     """A replica's access to arXiv and Crossref: the function that queries them, and its settings."""
 
     ask: PaperLookup = _raise_not_configured

@@ -4,8 +4,9 @@ from collections.abc import Awaitable, Callable
 from typing import Protocol
 
 import structlog
+from msgspec import field
 
-from bot.basics.frozen import dataclass, field
+from bot.basics.record import Record
 from bot.basics.vocabulary import Index, Instant
 from bot.crews.matching import WordMatcher
 from bot.crews.port import Crews
@@ -35,8 +36,7 @@ class SessionReader(Protocol):
         """Read a session; with ``until``, as it was at that time."""
 
 
-@dataclass(frozen=True, slots=True)
-class Ports:
+class Ports(Record):
     """Everything outside of itself that a replica uses: the clock, the log, GitHub, the crews and other services."""
 
     now: Callable[[], Instant]

@@ -5,7 +5,8 @@ number or a gap. The module is pure.
 """
 
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 from functools import cache, partial
 from typing import Any
 

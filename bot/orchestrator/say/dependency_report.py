@@ -2,7 +2,7 @@
 
 from collections.abc import Collection, Iterator
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId, ItemState, Relation
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.audience import Audience
@@ -29,8 +29,7 @@ from bot.work.references import are_unresolved_references_in_text_waived
 from bot.work.status import WorkModel
 
 
-@dataclass(frozen=True, slots=True)
-class DependencyEntry:
+class DependencyEntry(Record):
     """An item that a pull request or an issue depends on, with the status of that dependency."""
 
     item: IssueId
@@ -48,8 +47,7 @@ class DependencyEntry:
     """Whether the dependency is one of several alternatives."""
 
 
-@dataclass(frozen=True, slots=True)
-class DependencyReport:
+class DependencyReport(Record):
     """Everything that decides whether the pull request ``item`` may merge, and the notes that go with it.
 
     Only ``open`` and ``misread`` block the merge. ``guessed``, ``based_on``, ``left_open`` and ``closed`` are

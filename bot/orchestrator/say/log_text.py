@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterable
 from datetime import UTC, datetime
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.registry import Registry
 from bot.basics.vocabulary import OPERATOR_LOGIN, Instant, IssueId, Permission, RepoId, TextId
 from bot.github.objects import GHOST
@@ -20,8 +20,7 @@ from bot.record.text import Span
 from bot.text.escape import quote_as_code
 
 
-@dataclass(frozen=True, slots=True)
-class LogFormatter:
+class LogFormatter(Record):
     """Formats items, links and texts for ``ecos why``, using current names and the texts of the side table."""
 
     audience: Audience
@@ -52,8 +51,7 @@ class LogFormatter:
         return quote_as_code(words[span.start : span.end]) if words is not None else "(erased)"
 
 
-@dataclass(frozen=True, slots=True)
-class LogDescription[AnyLogged: Fact | WriteOutcomeDetail | FeatureInbound]:
+class LogDescription[AnyLogged: Fact | WriteOutcomeDetail | FeatureInbound](Record):
     """Says how ``ecos why`` describes one class of fact, end of a write, or inbound of a feature."""
 
     fact: type[AnyLogged]
@@ -90,16 +88,14 @@ def format_provenance(provenance: Provenance) -> str:
     return f"{provenance.login} ({format_permission(provenance.right)} rights)"
 
 
-@dataclass(frozen=True, slots=True)
-class TracedHistory:
+class TracedHistory(Record):
     """The history of one named thing for ``ecos why``: its log entries, and the lines that describe it to people."""
 
     entries: tuple[Entry, ...]
     lines: Iterable[str]
 
 
-@dataclass(frozen=True, slots=True)
-class HistoryTracer:
+class HistoryTracer(Record):
     """Lets ``ecos why`` find the history of a feature's things that have a name of their own."""
 
     named: Callable[[str, HistoryReader, LogFormatter], TracedHistory | None]

@@ -5,13 +5,13 @@ All functions are pure.
 
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
-from dataclasses import replace
+from copy import replace
 from functools import partial
 from graphlib import CycleError, TopologicalSorter
 from itertools import islice
 from typing import Any
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, ItemKind, ItemState, Relation
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_report import DependencyEntry, build_dependency_report, list_dependencies
@@ -25,8 +25,7 @@ MAX_REPORTED_CYCLES = 10
 ItemSortKey = Callable[[IssueId], Any]
 
 
-@dataclass(frozen=True, slots=True)
-class MergeStep:
+class MergeStep(Record):
     """An open item in a merge order, with what it waits for."""
 
     item: IssueId
@@ -38,8 +37,7 @@ class MergeStep:
     """The item's prerequisites: all that a pull request waits for, or the pull requests that close an issue."""
 
 
-@dataclass(frozen=True, slots=True)
-class MergeSequence:
+class MergeSequence(Record):
     """The order in which a set of pull requests can merge, and what stops those that cannot."""
 
     free: tuple[MergeStep, ...]

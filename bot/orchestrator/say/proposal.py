@@ -8,7 +8,7 @@ pure.
 from collections.abc import Callable, Collection
 from functools import cache
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.registry import Registry
 from bot.basics.vocabulary import InstallationId, IssueId, RepoId
 from bot.orchestrator.say.audience import Audience, get_other_end
@@ -17,8 +17,7 @@ from bot.record.link import Link
 from bot.text.templates import Markdown
 
 
-@dataclass(frozen=True, slots=True)
-class AdoptionScope:
+class AdoptionScope(Record):
     """The items and links that an adoption would affect: all in the same installation that ``audience`` may know of."""
 
     audience: Audience

@@ -6,9 +6,10 @@ gap.
 """
 
 from collections.abc import Callable, Iterable, Iterator
-from dataclasses import fields, is_dataclass, replace
+from copy import replace
 from typing import Any
 
+from bot.basics.record import get_field_values
 from bot.basics.registry import Registry, cache_until_registries_change
 from bot.basics.vocabulary import DAY, IssueId, Language, Relation, Visibility
 from bot.commands.catalogue import find_command_spec, list_command_specs
@@ -126,7 +127,7 @@ def index_renderers_by_type() -> dict[type[Message], MessageRenderer[Any]]:
 
 
 def _find_items_in(value: object) -> Iterator[IssueId]:
-    """Yield the items anywhere inside ``value``, searching its tuples and dataclasses.
+    """Yield the items anywhere inside ``value``, searching its tuples and records.
 
     Any item that a message is about can become hidden between the decision and the reply.
     """
@@ -134,8 +135,8 @@ def _find_items_in(value: object) -> Iterator[IssueId]:
         yield value
     elif isinstance(value, tuple):
         yield from (item for element in value for item in _find_items_in(element))
-    elif is_dataclass(value):
-        yield from (item for field in fields(value) for item in _find_items_in(getattr(value, field.name)))
+    else:
+        yield from (item for element in get_field_values(value).values() for item in _find_items_in(element))
 
 
 def _render_help(message: HelpShown, audience: Audience) -> str:

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, Language
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merged_work import find_work, is_merged, is_revert_done, is_work_reverted
@@ -24,8 +24,7 @@ from bot.work.reverts import is_revert, list_reverts_in_effect
 from bot.work.status import WorkModel
 
 
-@dataclass(frozen=True, slots=True)
-class PullRevert:
+class PullRevert(Record):
     """The revert of a merged pull request."""
 
     revert: IssueId
@@ -43,8 +42,7 @@ class RevertState(StrEnum):
     PARTLY_REVERTED = "partly-reverted"
 
 
-@dataclass(frozen=True, slots=True)
-class RevertNotice:
+class RevertNotice(Record):
     """Says that ``reverts`` put the merged ``pulls`` into ``state``."""
 
     state: RevertState
@@ -53,8 +51,7 @@ class RevertNotice:
     pulls: tuple[IssueId, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class _Effect:
+class _Effect(Record):
     """What the merge of the revert's ``issue`` does to the work of one pull request."""
 
     issue: IssueId

@@ -5,7 +5,7 @@ Each feature lists its own; the command is in ``bot/features/upkeep/undo/``.
 
 from collections.abc import Callable, Iterable
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.registry import Registry
 from bot.basics.vocabulary import Instant, IssueId, Permission
 from bot.orchestrator.inputs.command_answer import CommandAnswer, Speaker
@@ -15,8 +15,7 @@ from bot.record.link import Link
 from bot.state.model import State
 
 
-@dataclass(frozen=True, slots=True)
-class UndoableAct:
+class UndoableAct(Record):
     """Something that ecos did at an item, and that a command can undo."""
 
     item: IssueId
@@ -27,8 +26,7 @@ class UndoableAct:
     """The link that the act made, or the link that led to the act."""
 
 
-@dataclass(frozen=True, slots=True)
-class UndoHandler:
+class UndoHandler(Record):
     """Says how a feature lists and undoes one kind of its acts."""
 
     acts: Callable[[IssueId, State], Iterable[UndoableAct]]

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from enum import StrEnum
 from hashlib import sha256
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, Permission, Relation, RepoId, TextId
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.text_parsing import blank_out_details
@@ -54,8 +54,7 @@ class UnresolvedCause(StrEnum):
     """An upstream item is no longer public."""
 
 
-@dataclass(frozen=True, slots=True)
-class UnresolvedDependency:
+class UnresolvedDependency(Record):
     """A dependency that the text at ``origin`` states with ``words``, and that leads to no link."""
 
     origin: Origin
@@ -69,8 +68,7 @@ class UnresolvedDependency:
     """Whether the words name an item that waits for the pull request, which only causes a warning."""
 
 
-@dataclass(frozen=True, slots=True)
-class _ParsedText:
+class _ParsedText(Record):
     """What a text says when it is read with ``grammar``. The text is not kept, since it may be erased."""
 
     digest: bytes

@@ -6,10 +6,11 @@ If an issue's own repairs have replaced its commit, the same holds for the lines
 """
 
 from collections.abc import Iterable, Sequence
-from types import MappingProxyType
+
+from msgspec import field
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import ChangeReach, InstallationId, IssueId, RepoName
 from bot.github.files.changed_lines import (
     Change,
@@ -56,22 +57,18 @@ MIN_KEPT_SHARE = 0.5
 """The share of its lines with which a commit's work counts as there, although the commit is reverted or gone."""
 
 
-@dataclass(frozen=True, slots=True)
-class LostWork:
+class LostWork(Record):
     issue: IssueId
     commits: tuple[str, ...]
     """The commits of the branch that still name the issue."""
 
 
-@dataclass(frozen=True, slots=True)
-class BranchWork:
+class BranchWork(Record):
     """What a branch has of the work that runners have pushed to it. Work that GitHub says nothing new of is in
     neither ``kept`` nor ``lost``.
     """
 
-    STORED_NAMES = MappingProxyType({"inspection": "reading"})
-
-    inspection: BranchInspection
+    inspection: BranchInspection = field(name="reading")
     delivered: tuple[DeliveredWork, ...]
     kept: tuple[IssueId, ...] = ()
     lost: tuple[LostWork, ...] = ()

@@ -6,11 +6,11 @@ misses nothing.
 """
 
 from collections.abc import Callable, Collection, Iterable, Iterator
-from dataclasses import replace
+from copy import replace
 from functools import cache, partial
 from operator import is_
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.registry import Registry
 from bot.basics.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId
 from bot.orchestrator.decide.gather import GatherDependencies
@@ -45,8 +45,7 @@ ITEMS_PER_YIELD = 20
 """The worker lets other coroutines run after this many items."""
 
 
-@dataclass(frozen=True, slots=True)
-class FollowUp:
+class FollowUp(Record):
     """A feature's check of an item whose status may have changed indirectly."""
 
     due: Callable[[IssueId, Audience], Inbound | None]

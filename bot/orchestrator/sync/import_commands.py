@@ -3,7 +3,7 @@
 This runs before the import reads the same texts for links. All functions may raise Outage.
 """
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, IssueId
 from bot.github import changes, reader
 from bot.github.changes import ChangedItem

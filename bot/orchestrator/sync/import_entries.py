@@ -7,7 +7,9 @@ since they were not meant for it.
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from bot.basics.frozen import dataclass, replace
+from msgspec import Struct
+
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Index, IssueId, ItemKind, ItemState, Permission
 from bot.github.listing import FetchedComment, FetchedPullHead
 from bot.github.objects import FetchedItem
@@ -47,8 +49,7 @@ MAX_MENTIONS_PER_ENTRY = MAX_TARGETS * 4 // 5
 """The maximum number of items that the texts of one log entry may name together."""
 
 
-@dataclass(frozen=True, slots=True)
-class _PendingText:
+class _PendingText(Record):
     """A text that the import still has to read for links."""
 
     text: ListedText
@@ -58,8 +59,7 @@ class _PendingText:
     """The content of the text, if the log does not have it yet."""
 
 
-@dataclass(slots=True)
-class ImportEntryWriter:
+class ImportEntryWriter(Struct):
     """Writes the log entries for the items, comments and pull requests that an import has listed.
 
     Each method returns once its entries are decided, and raises Outage if GitHub cannot answer. A method's

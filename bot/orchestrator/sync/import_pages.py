@@ -10,12 +10,13 @@ items are gone. A scan leaves out closed items that did not change.
 
 from collections.abc import Awaitable, Callable, Sequence
 from contextlib import suppress
-from dataclasses import replace
+from copy import replace
 from functools import partial
 from typing import Any
 
+from msgspec import Struct, field
+
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass, field
 from bot.basics.vocabulary import IssueId, ItemKind, Permission, RepoId
 from bot.github import listing, reader
 from bot.github.limits import MINUTE
@@ -48,8 +49,7 @@ MAX_PAUSE_WITHOUT_REWIND_MS = MINUTE
 type PageHandler[Found] = Callable[[Sequence[Found], ImportProgressAfterPage], Awaitable[None]]
 
 
-@dataclass(slots=True)
-class ListProgress:
+class ListProgress(Struct):
     """Records which lists of a repository (items, comments, pull requests) an import has read so far."""
 
     read: set[str] = field(default_factory=set)

@@ -4,11 +4,11 @@ This step runs after the descriptions were read. GitHub's list of issues has no 
 are listed too.
 """
 
-import dataclasses
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
+from copy import replace
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
 from bot.github import listing, reader
 from bot.github.listing import FetchedPullHead
@@ -28,8 +28,7 @@ MAX_UNINFORMATIVE_PULLS_IN_A_ROW = 100
 """The listing of closed pull requests stops after this many in a row whose branches reveal nothing."""
 
 
-@dataclass(frozen=True, slots=True)
-class PullImporter:
+class PullImporter(Record):
     """Imports the titles and branches of the known pull requests of one repository."""
 
     entries: ImportEntryWriter
@@ -99,7 +98,7 @@ class PullImporter:
                 map(self._has_informative_branches, listed[-MAX_UNINFORMATIVE_PULLS_IN_A_ROW:])
             ):
                 break
-            call = reader.build_next_page_call(dataclasses.replace(call, imports=name), outcome)
+            call = reader.build_next_page_call(replace(call, imports=name), outcome)
         return listed
 
     def _has_informative_branches(self, pull: FetchedPullHead) -> bool:

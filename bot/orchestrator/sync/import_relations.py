@@ -6,7 +6,7 @@ where a count differs from the state. GitHub does not say who made a relation, s
 """
 
 from collections.abc import Awaitable, Callable, Iterable, Sequence
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import Instant, IssueId, IssueRef, ItemKind, Relation, RepoName
 from bot.github import listing

@@ -6,9 +6,10 @@ decided, so a person's command waits for at most one page of each installation.
 
 from collections.abc import Callable, Iterable, Iterator
 
+from msgspec import Struct, field
+
 from bot.basics.backoff import compute_backoff
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass, field
 from bot.basics.vocabulary import DAY, Duration, Index, InstallationId, Instant, RepoId
 from bot.github.port import Call, Outcome
 from bot.orchestrator.decide.gather import GatherDependencies
@@ -41,8 +42,7 @@ class _ImportCancelled(Exception):
     """Raised to stop an import whose repository was removed, is out of reach, or was added again."""
 
 
-@dataclass(slots=True)
-class _ImportProgress:
+class _ImportProgress(Struct):
     """The progress of an import, which is kept from one try to the next."""
 
     lists: ListProgress = field(default_factory=ListProgress)

@@ -8,7 +8,7 @@ requests have no entries.
 from bisect import bisect_left
 from collections.abc import Iterable, Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId, ItemKind, ItemState, TextId
 from bot.log.history import START_INDEX, HistoryReader
 from bot.orchestrator.inputs import name_lookup

@@ -7,7 +7,7 @@ GitHub may list a delivery minutes after it sent it, so each check overlaps the 
 from collections.abc import Callable
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Duration, Index, Instant
 from bot.github.reader import NotOffered
 from bot.github.reconcile import DeliveryAttempt, DeliveryWindow, MissedDeliveryReport, find_missed_deliveries
@@ -27,8 +27,7 @@ FIRST_TERM = 1
 """The number of the first term, before which ecos cannot have been offline."""
 
 
-@dataclass(frozen=True, slots=True)
-class WebhookInbox:
+class WebhookInbox(Record):
     """Tells which webhook deliveries this replica already has, and accepts the ones that are fetched later."""
 
     app: int

@@ -4,8 +4,10 @@ from collections.abc import Awaitable, Callable, Iterable
 from hashlib import sha256
 from typing import Protocol
 
+from msgspec import Struct, field
+
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass, field
+from bot.basics.record import Record
 from bot.basics.vocabulary import DeliveryId, Index, InstallationId, Instant, IssueId, IssueRef, RepoId, TextId
 from bot.github.objects import NOBODY, FetchedItem
 from bot.github.port import Call, NoToken, Outcome
@@ -60,8 +62,7 @@ class ImportPacing(Protocol):
         """
 
 
-@dataclass(frozen=True, slots=True)
-class ImportedInbound:
+class ImportedInbound(Record):
     """An inbound event that the import found, together with its new texts."""
 
     name: str
@@ -70,8 +71,7 @@ class ImportedInbound:
     texts: tuple[Text, ...] = ()
 
 
-@dataclass(slots=True)
-class Texts:
+class Texts(Struct):
     """Collects the new texts of one item or comment, to be stored beside its log entry."""
 
     salt: Callable[[], bytes]
@@ -93,8 +93,7 @@ class Texts:
         return listed_item.to_snapshot(self.place.repo, title, body)
 
 
-@dataclass(slots=True)
-class Batch:
+class Batch(Struct):
     """Collects the parts of one ``PageListed`` log entry, and their new texts."""
 
     seen: Index
@@ -124,8 +123,7 @@ class Batch:
         return sha256(codec.encode_document(parts)).hexdigest()[:8]
 
 
-@dataclass(frozen=True, slots=True)
-class RepositoryImport:
+class RepositoryImport(Record):
     """One import of a repository, with the methods by which it calls GitHub and writes to the log.
 
     The state must know the repository whenever the import continues.

@@ -10,11 +10,11 @@ a new one. So its claims and notes are kept.
 """
 
 from collections.abc import Awaitable, Callable, Iterable
-from dataclasses import replace
+from copy import replace
 from functools import partial
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import FOREVER, InstallationId, Instant, RepoId, Visibility
 from bot.github import reader
 from bot.github.objects import NOBODY
@@ -43,8 +43,7 @@ MAX_REPOSITORIES_PER_ENTRY = 200
 """The maximum number of repositories in one log entry, which keeps the entry far below its size limit."""
 
 
-@dataclass(frozen=True, slots=True)
-class Found:
+class Found(Record):
     """One installation with its repositories, as GitHub lists it."""
 
     installation: FetchedInstallation

@@ -2,10 +2,9 @@
 
 from bisect import bisect_left
 from collections.abc import Iterator
-from dataclasses import fields, is_dataclass
 from typing import Any
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record, get_field_values
 from bot.basics.vocabulary import Index, IssueId, Term
 from bot.log.history import HistoryReader
 from bot.log.port import TERM_STARTED
@@ -21,8 +20,7 @@ _RECEIVED_KIND = codec.get_kind_name(Received)
 _MISSED_KIND = codec.get_kind_name(DeliveryMissed)
 
 
-@dataclass(frozen=True, slots=True)
-class CauseEvent:
+class CauseEvent(Record):
     """One log entry of a cause, with its decoded payload."""
 
     entry: Entry
@@ -59,16 +57,14 @@ def find_decisions_about_item(item: IssueId, history: HistoryReader) -> Iterator
 
 
 def contains_item(value: Any, item: IssueId) -> bool:
-    """Return whether ``item`` occurs anywhere in ``value``, including nested tuples and dataclasses."""
+    """Return whether ``item`` occurs anywhere in ``value``, including nested tuples and records."""
     match value:
         case IssueId():
             return value == item
         case tuple():
             return any(contains_item(element, item) for element in value)
-        case _ if is_dataclass(value):
-            return any(contains_item(getattr(value, field.name), item) for field in fields(value))
         case _:
-            return False
+            return any(contains_item(element, item) for element in get_field_values(value).values())
 
 
 def did_decision_take_effect(event: CauseEvent, cause_events: tuple[CauseEvent, ...], history: HistoryReader) -> bool:

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Mapping
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Term
 from bot.log.history import HistoryReader
 from bot.orchestrator.say.log_text import format_timestamp
@@ -33,8 +33,7 @@ from bot.record.payload import (
 )
 
 
-@dataclass(frozen=True, slots=True)
-class CauseNarrator:
+class CauseNarrator(Record):
     """Describes the history of one cause for an operator, log entry by log entry."""
 
     say: LogDescriber

@@ -2,7 +2,6 @@
 
 from typing import assert_never
 
-from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import UserId
 from bot.orchestrator.act.write_table import get_write_kind
 from bot.orchestrator.inputs.incoming_text import get_inbound_item, get_inbound_source
@@ -42,7 +41,6 @@ from bot.state.keys import parse_item_key
 from bot.text.escape import quote_as_code
 
 
-@dataclass(frozen=True, slots=True)
 class LogDescriber(LogFormatter):
     """Describes each inbound, fact and action of the log in one sentence."""
 

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from functools import partial
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Duration, Instant
 from bot.github.limits import LimitScope, describe_limit_wait
 from bot.log.history import HistoryReader
@@ -31,8 +31,7 @@ _SINGULAR_AND_PLURAL_BY_KIND = {
 }
 
 
-@dataclass(frozen=True, slots=True)
-class PendingWork:
+class PendingWork(Record):
     """The pending work of one kind in one installation, and the reason why it waits."""
 
     what: BacklogKind

@@ -5,7 +5,8 @@ import re
 import secrets
 import shlex
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from pathlib import Path
 
 from bot.runner.agents.launch import LaunchJob

@@ -8,9 +8,12 @@ import json
 import re
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
-from dataclasses import astuple, dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from pathlib import Path
+
+from msgspec.structs import astuple
 
 from bot.basics.errors import Misconfigured
 from bot.config.document import ConfigMistake, ConfigMistakes, Entry, read_document

@@ -3,7 +3,7 @@
 import errno
 import re
 from collections.abc import Mapping
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 from bot.basics.errors import Misconfigured

@@ -1,7 +1,8 @@
 """Runs one test command, and reads what it says about its tests."""
 
 import asyncio
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from functools import partial
 
 from bot.runner.agents.launch import LaunchJob

@@ -1,6 +1,6 @@
 """Makes the change of the script that comes with ecos: it copies a file or folder from another repository."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import Language

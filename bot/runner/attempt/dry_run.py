@@ -1,7 +1,7 @@
 """Says how an attempt would start, for ``ecos run --dry-run``. It makes no workspace, and starts nothing."""
 
 from collections.abc import Sequence
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 from typing import TypedDict
 

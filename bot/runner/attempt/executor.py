@@ -8,7 +8,7 @@ import asyncio
 import time
 from collections.abc import Callable
 from contextlib import closing, suppress
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 from typing import Any
 

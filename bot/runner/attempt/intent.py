@@ -1,6 +1,6 @@
 """Tells the workspace what the task and the agent's summary say about the work."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.runner.git.intent import WorkIntent
 from bot.runner.git.workspace import Workspace

@@ -1,10 +1,9 @@
 """Checks and tests the work in a workspace, has it reviewed, and publishes it."""
 
-import dataclasses
 import time
+from copy import replace
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import replace
 from bot.basics.vocabulary import Language
 from bot.record.clients import AgentAttemptEnding
 from bot.runner.attempt.branch_lock import PlanBranchLock
@@ -217,9 +216,7 @@ class WorkJudge:
             parent=workspace.head_commit if commit else "",
             diff_digest=await workspace.read_diff_digest(own_commit),
         )
-        return await self._deliver(
-            workspace, changes, context, commit, dataclasses.replace(passed, proof=proof), is_idle=is_idle
-        )
+        return await self._deliver(workspace, changes, context, commit, replace(passed, proof=proof), is_idle=is_idle)
 
     async def _test_commit(
         self, workspace: Workspace, commit: str, surroundings: Surroundings, *, is_built: bool

@@ -1,6 +1,6 @@
 """Checks the files that the commit of an attempt changes, and whether those that were broken earlier are mended."""
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.record.proof import MAX_PROOF_ROWS, FileCheck
 from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.git.program import Git

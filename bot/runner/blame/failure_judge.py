@@ -7,7 +7,7 @@ uses up an attempt of the issue.
 
 import time
 from collections.abc import Sequence
-from dataclasses import replace
+from copy import replace
 from functools import partial
 
 from bot.record.clients import AgentAttemptEnding

@@ -2,7 +2,8 @@
 
 import asyncio
 import os
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from pathlib import Path
 
 from bot.runner.agents import launch, supervise

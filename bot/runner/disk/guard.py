@@ -2,7 +2,7 @@
 
 import asyncio
 from contextlib import suppress
-from dataclasses import replace
+from copy import replace
 
 from bot.record.clients import INTERRUPTIONS, AgentAttemptEnding
 from bot.runner.agents.log import add_to_log

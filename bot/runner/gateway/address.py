@@ -1,7 +1,8 @@
 """Finds the gateway that an agent uses, if a probe from this machine can tell whether the agent reaches it."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 

@@ -5,7 +5,7 @@ To its caller this is one run with one allowance, so an outage uses up no attemp
 
 import asyncio
 import time
-from dataclasses import replace
+from copy import replace
 
 from bot.runner.agents import supervise
 from bot.runner.agents.activity import show_wait_for_gateway

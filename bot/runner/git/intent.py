@@ -1,8 +1,8 @@
 """Reads from the words of people and agents what is meant to be published, and under which names."""
 
 import re
-from dataclasses import dataclass, replace
-from typing import Self
+from copy import replace
+from dataclasses import dataclass
 
 from bot.runner.git.litter import AGENT_SETTINGS_PATTERN
 
@@ -32,7 +32,7 @@ class WorkIntent:
     named_files: tuple[str, ...] = ()
     """The files of coding agents that were named, and so are no litter."""
 
-    def add_words(self, words: str) -> Self:
+    def add_words(self, words: str) -> WorkIntent:
         """Return the intent after ``words``, which are of the task or of the agent's summary."""
         named_files = {*self.named_files, *AGENT_SETTINGS_PATTERN.findall(words.replace("\\", "/"))}
         return replace(

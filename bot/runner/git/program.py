@@ -7,7 +7,8 @@ import subprocess
 from asyncio.subprocess import PIPE
 from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager, closing, suppress
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from functools import lru_cache
 from pathlib import Path
 from typing import Self
@@ -111,15 +112,15 @@ class Git:
             inherited.setdefault("GIT_SSL_CAINFO", certificate_file)
         return cls(inherited | noninteractive, _DEFAULT_SETTINGS)
 
-    def in_folder(self, folder: Path, **variables: str) -> Self:
+    def in_folder(self, folder: Path, **variables: str) -> Git:
         """Return a copy that runs in ``folder``, with ``variables`` added to its environment."""
         return replace(self, folder=folder, environment={**self.environment, **variables})
 
-    def with_settings(self, settings: Mapping[str, str]) -> Self:
+    def with_settings(self, settings: Mapping[str, str]) -> Git:
         return replace(self, settings={**self.settings, **settings})
 
     @asynccontextmanager
-    async def take_lock(self, path: Path) -> AsyncIterator[Self]:
+    async def take_lock(self, path: Path) -> AsyncIterator[Git]:
         """Wait for the file lock at ``path``, and yield a ``Git`` whose processes inherit that lock.
 
         Since git inherits the lock, whoever acquires it knows that any lock files of git itself are stale.

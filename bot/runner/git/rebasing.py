@@ -5,7 +5,7 @@ Only the work's own difference is applied, never its history. So what a person r
 
 from collections import defaultdict
 from collections.abc import Iterable
-from dataclasses import replace
+from copy import replace
 
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
 from bot.runner.git.diff import SUBMODULE_MODE

@@ -1,7 +1,7 @@
 """Takes work out of a branch: the commits of one issue on a plan's branch, or merged pull requests."""
 
 from collections.abc import Sequence
-from dataclasses import replace
+from copy import replace
 
 from bot.record.reverts import MergedChange
 from bot.runner.git.diff import ABSENT_MODE, read_diff

@@ -1,6 +1,6 @@
 """Takes an issue's earlier result out of a workspace, so that a script can compute it anew."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.runner.git.rebasing import apply_and_commit
 from bot.runner.git.record import WorkspaceRecord

@@ -1,7 +1,7 @@
 """Merges the pull requests of a job in the runner's clones, and notes which files that gives."""
 
 from collections.abc import Sequence
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 from bot.basics.vocabulary import IssueRef, RepoName

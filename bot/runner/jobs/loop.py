@@ -4,15 +4,13 @@ The code of a kind is imported only for its first job, so this module must stay 
 """
 
 import asyncio
-import dataclasses
 import time
 import traceback
 from collections.abc import Callable, Sequence
 from contextlib import AbstractAsyncContextManager, suppress
+from copy import replace
 from importlib import import_module
 from typing import Any, Protocol
-
-from msgspec.structs import replace
 
 from bot.basics.errors import Misconfigured, OperationFailed, Outage, UserMistake
 from bot.runner.connection import BotConnection
@@ -187,7 +185,7 @@ class JobLoop:
             module = await asyncio.to_thread(import_module, f"{kinds.__name__}.{job.kind}")
             async with self._profiles.open_parts(job.profile) as parts:
                 mask = parts.gather_secrets().mask
-                session.parts = dataclasses.replace(parts, item=job.item)
+                session.parts = replace(parts, item=job.item)
                 with release_clones_afterwards(), session.programs.follow_programs():
                     await module.run_job(session)
         except (CommitsNotAllowed, Outage, OSError, Misconfigured, UserMistake) as error:

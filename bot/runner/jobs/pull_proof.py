@@ -1,7 +1,7 @@
 """Finds out about the changes of a pull request what an attempt finds out about its commit."""
 
 from collections.abc import Collection
-from dataclasses import replace
+from copy import replace
 
 from bot.record.proof import MAX_PROOF_ROWS, CommitProof, NewFailures
 from bot.runner.git.fresh_checkout import CheckoutTarget

@@ -6,7 +6,8 @@ builds, since each may read other private dependencies.
 
 import asyncio
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from pathlib import Path
 
 from bot.runner.agents.launch import LaunchJob

@@ -1,7 +1,8 @@
 """Prepares a checkout in which a repository's code will run. Workspaces, tests, pins and scripts all begin here."""
 
 from collections.abc import Awaitable, Callable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Protocol
 

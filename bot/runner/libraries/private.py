@@ -1,7 +1,8 @@
 """Fetches the private repositories that a project depends on, so that its set-up needs no token."""
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 from pathlib import Path
 
 from bot.basics.vocabulary import RepoName

@@ -1,7 +1,8 @@
 """Decides which siblings stand in for pinned packages, and what links them."""
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from pathlib import Path
 
 from bot.basics.vocabulary import PinKind

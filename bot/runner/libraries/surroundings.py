@@ -1,7 +1,8 @@
 """Gathers all that one commit gets from other repositories, for a workspace and for a fresh checkout alike."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 from pathlib import Path
 
 from bot.basics.errors import Outage

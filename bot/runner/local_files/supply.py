@@ -2,7 +2,7 @@
 
 import asyncio
 from collections.abc import Sequence
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import RepoName
 from bot.runner.agents.local_sources import read_local_files

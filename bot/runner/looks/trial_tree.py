@@ -2,7 +2,7 @@
 
 import asyncio
 import shutil
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import IssueRef, RepoName

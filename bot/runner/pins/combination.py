@@ -1,7 +1,8 @@
 """Builds in scratch commits what the merges of a plan will give: each library's pins move, and then the program's."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 
 from bot.basics.vocabulary import PinKind
 from bot.runner.agents.log import add_to_log

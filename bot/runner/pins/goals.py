@@ -1,7 +1,8 @@
 """Says where a pin is to go, and lets a checkout find its library there."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from bot.basics.vocabulary import PinKind
 from bot.runner.git.fresh_checkout import CheckoutTarget

@@ -5,7 +5,8 @@ Each rehearsal repeats the moves of its libraries, so it needs nothing that an e
 
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from bot.record.pins import PinRehearsal
 from bot.runner.agents.log import add_to_log

@@ -3,7 +3,7 @@
 import asyncio
 from collections.abc import Iterable, Iterator, Sequence
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import PinKind, RepoId
 from bot.record.pins import PackageChange, PinFate, PinRehearsal, TriedPin
 from bot.record.proof import clean_record

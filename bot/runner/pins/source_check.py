@@ -4,7 +4,7 @@ An installer knows nothing of a library's sources, and a link may have been give
 """
 
 from collections.abc import Sequence
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 from bot.runner.agents.log import add_to_log

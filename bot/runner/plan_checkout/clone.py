@@ -1,7 +1,7 @@
 """Creates and updates a person's clone. It fetches from the runner's clone, so no token comes near it."""
 
 from collections.abc import Iterable
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 from bot.basics.branch_names import BRANCH_PREFIX

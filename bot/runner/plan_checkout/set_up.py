@@ -2,7 +2,8 @@
 
 from collections.abc import Mapping, Sequence
 from contextlib import nullcontext
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.set_up_failure import SetUpFailure

@@ -3,7 +3,8 @@
 import asyncio
 from collections.abc import AsyncIterator, Callable, Iterator, Mapping
 from contextlib import asynccontextmanager, suppress
-from dataclasses import fields, replace
+from copy import replace
+from dataclasses import fields
 from functools import partial
 from pathlib import Path
 

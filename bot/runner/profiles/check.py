@@ -4,7 +4,8 @@ The check needs no bot and no issue.
 """
 
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Literal
 

@@ -1,7 +1,7 @@
 """Says where a repository's commands come from, and saves new ones unless those of the profile would hide them."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 from bot.preflight.texts import CommandsRefused

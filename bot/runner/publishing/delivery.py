@@ -7,7 +7,6 @@ from pathlib import Path
 
 from msgspec.structs import replace
 
-from bot.basics import frozen
 from bot.basics.vocabulary import IssueRef
 from bot.record.proof import MAX_COMMAND_CHARS, CommitProof, clean_proof
 from bot.runner.agents.launch import format_command
@@ -159,7 +158,7 @@ def _add_earlier_knowledge(job: RunnerJob, commit: str, proof: CommitProof) -> C
     if job.earlier_push:
         proofs[job.earlier_push.commit] = job.earlier_push.proof
     known = proofs.get(commit) or CommitProof()
-    return frozen.replace(
+    return replace(
         proof,
         earlier_tests=known.earlier_tests or proof.earlier_tests,
         review=proof.review or known.review,

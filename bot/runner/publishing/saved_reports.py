@@ -2,7 +2,8 @@
 
 import time
 from contextlib import closing, suppress
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 

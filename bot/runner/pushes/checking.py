@@ -7,7 +7,7 @@ allowed what. The functions raise CommitsNotAllowed, Outage and OSError.
 import asyncio
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.basics.vocabulary import RepoName

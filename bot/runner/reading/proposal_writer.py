@@ -1,7 +1,7 @@
 """Runs the agent of a split or of another draft on each input, in its scratch folder."""
 
 from collections.abc import Sequence
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.errors import Outage
 from bot.record.draft import CrewFault

@@ -3,7 +3,7 @@
 import asyncio
 import time
 from collections.abc import Sequence
-from dataclasses import replace
+from copy import replace
 from hashlib import sha256
 from typing import Literal
 

@@ -11,7 +11,7 @@ from contextlib import suppress
 from itertools import islice
 from typing import NamedTuple
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.record.proof import MAX_PROOF_ROWS, BrokenFile, FileCheck, FileFault
 from bot.runner.git.diff import ABSENT_MODE, FileChange, read_blob_contents, read_blob_sizes, read_diff
 from bot.runner.git.program import Git, split_nul_separated

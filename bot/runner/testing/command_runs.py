@@ -2,7 +2,7 @@
 
 import asyncio
 from collections.abc import Sequence
-from dataclasses import replace
+from copy import replace
 
 from bot.runner.agents.installed_programs import explain_bubblewrap_fault, find_missing_program, name_missing_program
 from bot.runner.agents.launch import CannotStart, LaunchJob

@@ -4,9 +4,9 @@ This is the only place that says whether a failure is new. Pushes, earlier tests
 """
 
 from collections import Counter, defaultdict, deque
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
-from bot.basics import frozen
 from bot.runner.testing.results import CommandRun, SuiteRun
 
 
@@ -111,7 +111,7 @@ def _follow_moved_tests(earlier: CommandRun, run: CommandRun) -> CommandRun:
         if names_by_identity[identity]
     }
     failing = tuple(new_names.get(name, name) for name in earlier.report.failing)
-    return replace(earlier, report=frozen.replace(earlier.report, failing=failing))
+    return replace(earlier, report=replace(earlier.report, failing=failing))
 
 
 def _find_new_failure(earlier: CommandRun, run: CommandRun) -> NewFailure | None:

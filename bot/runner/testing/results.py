@@ -1,7 +1,8 @@
 """Defines the result of running a repository's set-up and test commands on one commit."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 
 from bot.runner.agents.log import TAIL_CHARACTERS
 from bot.runner.agents.set_up_failure import SetUpFailure

@@ -1,7 +1,7 @@
 """Chooses the commands that get a second try on the same commit, and combines both tries. Pure."""
 
 from collections import Counter
-from dataclasses import replace
+from copy import replace
 
 from bot.runner.testing.results import CommandRun, SuiteRun
 from bot.toolchains.project_command import ProjectCommand

@@ -1,7 +1,8 @@
 """Runs the set-up commands of a checkout."""
 
 from collections.abc import Collection
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from bot.runner.agents.installed_programs import explain_bubblewrap_fault, name_missing_program
 from bot.runner.agents.launch import CannotStart, LaunchJob

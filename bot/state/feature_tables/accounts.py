@@ -3,7 +3,7 @@
 ``features/agents/runs`` writes the table.
 """
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import DAY, Index, Instant, IssueId, RepoId
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.bookings import AttemptBooking, JobBooking, LimitSettings, Usage
@@ -16,8 +16,7 @@ its key.
 """
 
 
-@dataclass(frozen=True, slots=True)
-class ProfilePause:
+class ProfilePause(Record):
     """A pause during which a profile starts no attempts.
 
     After a fault, the profile is tried again at ``until``, and this record stays until the profile has
@@ -36,8 +35,7 @@ class ProfilePause:
         return self.until is None or now < self.until
 
 
-@dataclass(frozen=True, slots=True)
-class RunnerBackoff:
+class RunnerBackoff(Record):
     """A period in which a runner starts no attempts, because its machine had faults."""
 
     runner: str
@@ -62,8 +60,7 @@ class RunnerBackoff:
         return self.cause is AgentAttemptEnding.BASE_FAILED or now < self.until
 
 
-@dataclass(frozen=True, slots=True)
-class ProfileAccount:
+class ProfileAccount(Record):
     """The limits of one agent profile, and what the profile has used."""
 
     declared: LimitSettings = ()

@@ -3,15 +3,14 @@
 GitHub's ``updated_at`` tells neither, since every comment and label raises it.
 """
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId
 from bot.record.snapshots import ItemSnapshot
 from bot.state.model import State
 from bot.state.tables import FeatureTable, prefer_new_item_row
 
 
-@dataclass(frozen=True, slots=True)
-class IdlePeriod:
+class IdlePeriod(Record):
     """A period, after ``since`` and up to ``until``, in which only bots updated an item."""
 
     since: Instant

@@ -3,14 +3,13 @@
 ``features/upkeep/adoption`` writes this table.
 """
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Index, InstallationId, RepoId
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 
 
-@dataclass(frozen=True, slots=True)
-class Stop:
+class Stop(Record):
     """The record that somebody ended the adoption of ecos for an installation."""
 
     since: Index

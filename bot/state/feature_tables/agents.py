@@ -1,6 +1,6 @@
 """The tables of registered agents, with lookups that combine the policy's agents and those added on the terminal."""
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import RepoId
 from bot.record.policy import Agent, WorkerSkillProfile
 from bot.record.snapshots import Actor
@@ -8,8 +8,7 @@ from bot.state.model import State
 from bot.state.tables import FeatureTable
 
 
-@dataclass(frozen=True, slots=True)
-class AgentConsent:
+class AgentConsent(Record):
     """The record that ``user`` lets ``agent`` act in their name.
 
     It does not cover another definition of an agent with the same name.

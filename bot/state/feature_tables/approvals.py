@@ -3,7 +3,7 @@
 ``features/agents/approvals`` writes these tables.
 """
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Duration, Index, Instant, IssueId, RepoId, UserId
 from bot.record.kind import Fact, kind
 from bot.record.observed import STAND_IN_USER_ID
@@ -22,8 +22,7 @@ DESCRIPTION_PLACEHOLDER_TIME = Instant(0)
 """The value that stands for an item's title and body where a comment would be identified by its creation time."""
 
 
-@dataclass(frozen=True, slots=True)
-class DescriptionEdit:
+class DescriptionEdit(Record):
     """A change to the title or body of an item."""
 
     at: Instant
@@ -36,8 +35,7 @@ class DescriptionEdit:
         return self.at > (approved_at if self.by == approver else approved_at - MIN_TIME_FROM_EDIT_TO_APPROVAL)
 
 
-@dataclass(frozen=True, slots=True)
-class AgentWorkApproval:
+class AgentWorkApproval(Record):
     """A person's approval of an item's title and body for agents to work on."""
 
     by: Actor
@@ -56,8 +54,7 @@ class TextApproved(Fact):
     approval: AgentWorkApproval
 
 
-@dataclass(frozen=True, slots=True)
-class BotEdit:
+class BotEdit(Record):
     """The record that a bot edited a comment or the description of an item.
 
     People who can edit the texts of others have rights, so only bots are recorded.

@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Index, Instant, IssueId, RepoId, TextId
 from bot.record.clients import FAILURES_OF_WORK, PUBLISHING_FAULTS, AgentAttemptEnding
 from bot.state.feature_tables.bookings import (
@@ -22,8 +22,7 @@ MAX_ATTEMPTS_KEPT = 20
 """How many attempts are kept for one issue."""
 
 
-@dataclass(frozen=True, slots=True)
-class SetUpFault:
+class SetUpFault(Record):
     """The fetch, the set-up command, or the test command without its program, that fails without an agent's work."""
 
     command: TextId
@@ -47,8 +46,7 @@ class SetUpFault:
     """If no cause is known: the path of a file such as ``.env`` that the command may need, and no run gets."""
 
 
-@dataclass(frozen=True, slots=True)
-class AgentAttempt:
+class AgentAttempt(Record):
     """One attempt of a runner's agent to solve an issue, or to repair its pull request."""
 
     number: int
@@ -96,8 +94,7 @@ class InterventionReason(StrEnum):
     STOPPED = "stopped"
 
 
-@dataclass(frozen=True, slots=True)
-class Run:
+class Run(Record):
     """Everything that runners have done for one issue."""
 
     began: Instant

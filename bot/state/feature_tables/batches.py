@@ -5,7 +5,7 @@
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import DraftId, Duration, InstallationId, Instant, IssueId
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion
@@ -17,8 +17,7 @@ MAX_TIME_TO_CLOSE = Duration(5 * 60_000)
 """After this time, an unchanged issue that is still open is left to a person."""
 
 
-@dataclass(frozen=True, slots=True)
-class Batch:
+class Batch(Record):
     """Names the entry ``key`` in the proposal ``draft`` for ``plan``."""
 
     plan: IssueId

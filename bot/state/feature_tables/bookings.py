@@ -1,8 +1,8 @@
 """The records of the time and money that a running agent may use, has used, and is charged at its end."""
 
-from types import MappingProxyType
+from msgspec import field
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Duration, Index, Instant, IssueId
 
 MICROS_PER_DOLLAR = 1_000_000
@@ -12,15 +12,12 @@ LimitSettings = tuple[tuple[str, int], ...]
 """Limits as pairs of a name and a value, sorted by name. Times are in milliseconds."""
 
 
-@dataclass(frozen=True, slots=True)
-class Usage:
+class Usage(Record):
     """How many attempts, repairs, time and money agents have used."""
-
-    STORED_NAMES = MappingProxyType({"repairs": "turns"})
 
     attempts: int = 0
     """The number of attempts that count against a limit."""
-    repairs: int = 0
+    repairs: int = field(default=0, name="turns")
     """The number of repairs that count against a limit."""
     time: int = 0
     """The time during which an agent was running, in milliseconds."""
@@ -45,8 +42,7 @@ class Usage:
         )
 
 
-@dataclass(frozen=True, slots=True)
-class Charge:
+class Charge(Record):
     """What the agent of ``profile`` is charged for one booking. The fields are as in ``AgentAttempt``."""
 
     profile: str
@@ -67,8 +63,7 @@ class Charge:
         )
 
 
-@dataclass(frozen=True, slots=True)
-class Booking:
+class Booking(Record):
     """The time and money of a running review or job, by the agent of ``profile``."""
 
     name: str
@@ -96,8 +91,7 @@ class Booking:
         return Charge(self.profile, self.time, self.cost).review_usage
 
 
-@dataclass(frozen=True, slots=True)
-class JobBooking:
+class JobBooking(Record):
     """The running agent of a job. The name of ``use`` is the job's lease."""
 
     use: Booking
@@ -109,15 +103,12 @@ class JobBooking:
     """The plan that the agent splits into issues."""
 
 
-@dataclass(frozen=True, slots=True)
-class AttemptBooking:
+class AttemptBooking(Record):
     """A running attempt as it is booked on its profile's account.
 
     ``seen``, ``time``, ``cost``, ``most_time`` and ``most_cost`` are as in ``Booking``, but each heartbeat computes
     the allowance anew.
     """
-
-    STORED_NAMES = MappingProxyType({"is_repair": "turn"})
 
     item: IssueId
     token: Index
@@ -131,7 +122,7 @@ class AttemptBooking:
     cost: int | None = None
     most_time: int | None = None
     most_cost: int | None = None
-    is_repair: bool = False
+    is_repair: bool = field(default=False, name="turn")
     """Whether the attempt is a repair."""
     declared: LimitSettings = ()
     """The limits that the profile's file sets on the runner's machine."""

@@ -5,7 +5,7 @@
 
 from collections import defaultdict
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import ChangeReach, IssueId
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.removed_work import is_work_removed
@@ -13,8 +13,7 @@ from bot.state.model import State
 from bot.state.tables import FeatureTable
 
 
-@dataclass(frozen=True, slots=True)
-class UnreportedCommit:
+class UnreportedCommit(Record):
     """A commit that no runner has reported as the work on an issue: a person's, or one that moves pins."""
 
     commit: str
@@ -22,8 +21,7 @@ class UnreportedCommit:
     """The issues whose work it may have changed."""
 
 
-@dataclass(frozen=True, slots=True)
-class BranchInspection:
+class BranchInspection(Record):
     head: str = ""
     """The commit at which the branch was read. It is empty if a runner has reported a push since."""
     is_final: bool = False
@@ -39,8 +37,7 @@ class BranchInspection:
     """The issues that its title or a commit's message closes at the merge, whatever the description says."""
 
 
-@dataclass(frozen=True, slots=True)
-class DeliveredWork:
+class DeliveredWork(Record):
     """The commits that runners have pushed to one pull request for ``issue``."""
 
     issue: IssueId

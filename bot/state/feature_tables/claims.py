@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from enum import StrEnum
 from typing import Any
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Duration, Index, Instant, IssueId, ItemState, Permission, Relation, TextId, UserId
 from bot.record.link import Link
 from bot.record.snapshots import Actor, ItemSnapshot, Marks
@@ -22,8 +22,7 @@ CLOSED_BY_MERGE_WINDOW = Duration(60_000)
 """An issue that is closed within this time after a merge counts as closed by that merge."""
 
 
-@dataclass(frozen=True, slots=True)
-class ClaimHolder:
+class ClaimHolder(Record):
     """The agent or person who can hold a claim on an issue.
 
     ``str`` gives the agent's name, or ``@login`` for a person.
@@ -86,8 +85,7 @@ class ClaimStage(StrEnum):
     """So many claims on the issue have expired that it waits for a person."""
 
 
-@dataclass(frozen=True, slots=True)
-class Claim:
+class Claim(Record):
     """The right of one person or agent to work on an issue. It expires if its holder shows no sign of life."""
 
     holder: ClaimHolder
@@ -125,8 +123,7 @@ class Claim:
         return Instant(self.seen + self.lasting + self.extra) if can_expire else None
 
 
-@dataclass(frozen=True, slots=True)
-class StoredMarks:
+class StoredMarks(Record):
     """An item's marks, such as its assignees and labels, and which of the assignees ecos set."""
 
     marks: Marks = Marks()
@@ -167,8 +164,7 @@ CLAIM_TABLES: tuple[FeatureTable[IssueId, Any], ...] = (CLAIMS, MARKS, EXPIRED_C
 """The tables that record who has taken an issue."""
 
 
-@dataclass(frozen=True, slots=True)
-class TakenReason:
+class TakenReason(Record):
     """The reason why nobody else should start on an issue: who has it, and how far they have got."""
 
     stage: ClaimStage

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from hashlib import sha256
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId, Index, IssueId
 from bot.record.clients import PUBLISHING_FAULTS, REMARK_REASONS, AgentAttemptEnding
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
@@ -22,8 +22,7 @@ _HELD_UP = (
 """The endings after which a later attempt publishes the finished work without an agent."""
 
 
-@dataclass(frozen=True, slots=True)
-class CommentReceipt:
+class CommentReceipt(Record):
     """The versions of the comments that the attempt with ``token`` got in full."""
 
     token: Index

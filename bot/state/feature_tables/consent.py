@@ -6,7 +6,7 @@
 from collections.abc import Iterable
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId
 from bot.record.kind import Fact, kind
 from bot.record.snapshots import Actor
@@ -40,8 +40,7 @@ class RequestKind(StrEnum):
         return self in (RequestKind.TEST, RequestKind.MERGE, RequestKind.PUSH, RequestKind.SOURCE)
 
 
-@dataclass(frozen=True, slots=True)
-class WorkRequest:
+class WorkRequest(Record):
     """Something that ``by`` has done at ``item``. A runner acts on it only for a person whom its user has named."""
 
     kind: RequestKind
@@ -58,8 +57,7 @@ class WorkRequest:
         return self.by, *self.allowed_by
 
 
-@dataclass(frozen=True, slots=True)
-class Consent:
+class Consent(Record):
     """A person's permission for runners to work on an item as it stood then."""
 
     by: Actor
@@ -70,8 +68,7 @@ class Consent:
     """Whether it allows only the tests of the commits, and starts no agent on anybody's words."""
 
 
-@dataclass(frozen=True, slots=True)
-class RequestWait:
+class RequestWait(Record):
     """Says that the runner of ``profile`` would act on a request, but does not work for whoever made it."""
 
     item: IssueId

@@ -5,7 +5,7 @@
 
 from collections.abc import Mapping
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, RepoId, TextId
 from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.feature_tables.repair_triggers import RepairTrigger
@@ -14,8 +14,7 @@ from bot.state.table_index import derive_once
 from bot.state.tables import FeatureTable
 
 
-@dataclass(frozen=True, slots=True)
-class Delivery:
+class Delivery(Record):
     """One commit that a runner pushed to a pull request, with what the agent reported about it."""
 
     pull: IssueId

@@ -2,7 +2,7 @@
 
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId, ItemKind, ItemState
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.joint_runs import has_state
@@ -21,8 +21,7 @@ class DropStage(StrEnum):
     OUT = "out"
 
 
-@dataclass(frozen=True, slots=True)
-class IssueDrop:
+class IssueDrop(Record):
     """A person's decision that an issue's work is not to be merged."""
 
     by: Actor

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import HOUR, CommentId, Instant, IssueId, TextId
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.claims import ClaimHolder
@@ -10,8 +10,7 @@ from bot.state.model import State
 from bot.state.tables import FeatureTable, prefer_new_item_row
 
 
-@dataclass(frozen=True, slots=True)
-class QuestionAnswer:
+class QuestionAnswer(Record):
     """The record that a person answered an agent's question, which ends the hold on the issue."""
 
     login: str
@@ -29,8 +28,7 @@ class QuestionAnswer:
         return Actor.from_login(self.login) if self.by is None and self.comment else self.by
 
 
-@dataclass(frozen=True, slots=True)
-class AgentQuestion:
+class AgentQuestion(Record):
     """A question that an agent asked about an issue. The issue is on hold until a person answers."""
 
     by: ClaimHolder

@@ -2,7 +2,7 @@
 
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeRequest, find_merge_request
 from bot.state.model import State
@@ -26,8 +26,7 @@ class JobObstacle(StrEnum):
     """The runner may take the job, but each of its tries ends with a fault."""
 
 
-@dataclass(frozen=True, slots=True)
-class JobWait:
+class JobWait(Record):
     """Says that a job of ``profile`` has found no runner."""
 
     kind: str

@@ -3,7 +3,7 @@
 ``features/agents/runs`` writes these tables.
 """
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import FOREVER, Index, Instant, IssueId, ItemState
 from bot.record.kind import Fact, kind
 from bot.record.snapshots import Actor
@@ -13,8 +13,7 @@ from bot.state.table_index import TableIndex
 from bot.state.tables import FeatureTable
 
 
-@dataclass(frozen=True, slots=True)
-class JointRun:
+class JointRun(Record):
     """A run of agents in which the issues of one plan share one branch and one pull request in each repository."""
 
     by: Actor
@@ -25,8 +24,7 @@ class JointRun:
     """Whether the joint run has ended or was declined, so that no further issue begins in it."""
 
 
-@dataclass(frozen=True, slots=True)
-class JointRunMember:
+class JointRunMember(Record):
     """The record of one issue in the joint run of ``plan``.
 
     While ``pull`` and ``branch`` are not set, the issue's attempt is running, since an attempt that fails

@@ -3,7 +3,7 @@
 ``features/agents/runs`` writes it. ``features/agents/repairs`` removes the result of a script that is to run again.
 """
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId, ItemState, TextId
 from bot.record.clients import REMARK_REASONS
 from bot.state.feature_tables.repairs import list_repair_causes
@@ -11,16 +11,14 @@ from bot.state.model import State
 from bot.state.tables import FeatureTable
 
 
-@dataclass(frozen=True, slots=True)
-class WorkflowDiff:
+class WorkflowDiff(Record):
     """All that the work on one issue changes in workflows, with paths, modes and the ids of the blobs."""
 
     text: TextId
     digest: str
 
 
-@dataclass(frozen=True, slots=True)
-class KeptWorkflows:
+class KeptWorkflows(Record):
     """Work that a runner keeps until a person has approved its ``diff``."""
 
     diff: WorkflowDiff

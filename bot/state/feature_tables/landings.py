@@ -4,9 +4,10 @@
 """
 
 from enum import StrEnum
-from types import MappingProxyType
 
-from bot.basics.frozen import dataclass
+from msgspec import field
+
+from bot.basics.record import Record
 from bot.basics.vocabulary import Index, Instant, IssueId, ItemState
 from bot.record.snapshots import Actor
 from bot.state.check_judge import UnstartedChecks
@@ -30,8 +31,7 @@ class BranchHealth(StrEnum):
     FINE = "fine"
 
 
-@dataclass(frozen=True, slots=True)
-class BranchObservation:
+class BranchObservation(Record):
     """What GitHub shows of a default branch after a merge."""
 
     health: BranchHealth = BranchHealth.UNREAD
@@ -46,15 +46,12 @@ class BranchObservation:
     """Those of the red ``checks`` that never started."""
 
 
-@dataclass(frozen=True, slots=True)
-class Landing:
+class Landing(Record):
     """The merge of one pull request into a default branch."""
-
-    STORED_NAMES = MappingProxyType({"observation": "findings"})
 
     at: Instant
     entry: Index
-    observation: BranchObservation
+    observation: BranchObservation = field(name="findings")
     judged_base: str = ""
     """The commit into which ecos meant to merge. It is empty after a merge by hand."""
     plan: IssueId | None = None
@@ -75,8 +72,7 @@ class Landing:
         return health is BranchHealth.RED or (self.was_overtaken and health is not BranchHealth.FINE)
 
 
-@dataclass(frozen=True, slots=True)
-class OwnMerge:
+class OwnMerge(Record):
     """A merge that ecos has made, with the commit that it left on the base."""
 
     commit: str

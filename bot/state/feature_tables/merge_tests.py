@@ -4,9 +4,10 @@
 """
 
 from enum import StrEnum
-from types import MappingProxyType
 
-from bot.basics.frozen import dataclass
+from msgspec import field
+
+from bot.basics.record import Record
 from bot.basics.vocabulary import Index, Instant, IssueId, RepoId, TextId
 from bot.record.merge_tests import MergeTestRegistration
 from bot.record.pins import PinRehearsal
@@ -32,8 +33,7 @@ class MergeTestOutcome(StrEnum):
     """The tests could not run, as when a program is missing. The runner tries again."""
 
 
-@dataclass(frozen=True, slots=True)
-class UncheckedCommand:
+class UncheckedCommand(Record):
     """A test command that fails with and without the work, and names no test that could be compared."""
 
     digest: str
@@ -41,8 +41,7 @@ class UncheckedCommand:
     words: TextId
 
 
-@dataclass(frozen=True, slots=True)
-class MergeTestGap:
+class MergeTestGap(Record):
     """What a test has not compared with the base."""
 
     commands: tuple[UncheckedCommand, ...] = ()
@@ -59,8 +58,7 @@ class MergeTestGap:
         return announced is not None and (announced.outcome is not None or self.keys <= announced.keys)
 
 
-@dataclass(frozen=True, slots=True)
-class NamedFailures:
+class NamedFailures(Record):
     """The tests that newly fail in the test of a merge, or the commands that name none."""
 
     names: tuple[TextId, ...]
@@ -70,8 +68,7 @@ class NamedFailures:
     """The repositories whose code ran. Only a reader who may see them all is shown the names."""
 
 
-@dataclass(frozen=True, slots=True)
-class MergedFiles:
+class MergedFiles(Record):
     """The files that ``repo`` has once the later ones of ``commits`` are merged into the first."""
 
     repo: RepoId
@@ -80,19 +77,15 @@ class MergedFiles:
     """The id of these files in git, if it is known."""
 
 
-@dataclass(frozen=True, slots=True)
-class MissedBase:
+class MissedBase(Record):
     """Says that ``pull`` goes into the default branch, while tests take its repository from the base ``branch``."""
 
     pull: IssueId
     branch: str
 
 
-@dataclass(frozen=True, slots=True)
-class MergeTest:
+class MergeTest(Record):
     """One test of what the merge of a pull request would give."""
-
-    STORED_NAMES = MappingProxyType({"rehearsal": "trial"})
 
     outcome: MergeTestOutcome
     files: tuple[MergedFiles, ...]
@@ -107,7 +100,7 @@ class MergeTest:
     commits_before_plan: tuple[tuple[RepoId, str], ...] = ()
     """Those of the request of a failed test, so that the repair is held against the same commits."""
     failures: NamedFailures | None = None
-    rehearsal: PinRehearsal | None = None
+    rehearsal: PinRehearsal | None = field(default=None, name="trial")
     """The rehearsal of its pins, if the tests have passed with stand-ins. Older entries lack it."""
     tried_locks: TextId | None = None
     """The rehearsal's changes to lock files, from which the real move starts."""
@@ -156,8 +149,7 @@ class MergeTest:
         return MergeTestGap(self.unchecked_commands) if self.unchecked_commands else None
 
 
-@dataclass(frozen=True, slots=True)
-class HeadTestRequest:
+class HeadTestRequest(Record):
     """Says that the commit ``head`` of a trusted pull request is to be tested, although nobody merges it yet."""
 
     head: str

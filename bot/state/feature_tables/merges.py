@@ -2,9 +2,10 @@
 
 from collections.abc import Mapping
 from enum import StrEnum
-from types import MappingProxyType
 
-from bot.basics.frozen import dataclass, replace
+from msgspec import field
+
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import ChangeReach, Index, Instant, IssueId, PinKind, RepoId
 from bot.record.pins import PinRehearsal
 from bot.record.policy import MergeMethod
@@ -122,8 +123,7 @@ class UntestedReason(StrEnum):
     NO_RUNNER = "no-runner"
 
 
-@dataclass(frozen=True, slots=True)
-class MergeTestPlan:
+class MergeTestPlan(Record):
     """What the requester was told: that ``profile`` tests the merge if something has moved, or why none does."""
 
     profile: str = ""
@@ -146,8 +146,7 @@ class MergeTestPlan:
         return self.profile or self.file_checker
 
 
-@dataclass(frozen=True, slots=True)
-class MergeTestRequest:
+class MergeTestRequest(Record):
     """The test that a merge waits for."""
 
     heads: tuple[tuple[IssueId, str], ...]
@@ -160,8 +159,7 @@ class MergeTestRequest:
     """A dependency that is not among ``heads``, since the pull request will lack its change after both merges."""
 
 
-@dataclass(frozen=True, slots=True)
-class OutsideUser:
+class OutsideUser(Record):
     """A repository that uses the library of a pull request, and that has none in the same merge."""
 
     repo: RepoId
@@ -176,8 +174,7 @@ class OutsideUser:
     failures: NamedFailures | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class UserTestRequest:
+class UserTestRequest(Record):
     """The test of a user outside the merge, for which a library's pull request waits."""
 
     user: RepoId
@@ -190,8 +187,7 @@ class UserTestRequest:
     """The log entry of the user's last test. Any newer one ends the request for the test."""
 
 
-@dataclass(frozen=True, slots=True)
-class MergeNote:
+class MergeNote(Record):
     """The reason for which a pull request waits or has stopped, with all that its message names."""
 
     cause: MergeCause
@@ -228,8 +224,7 @@ class MergeNote:
         return tuple(name for name in self.names if not (self.unstarted and name in self.unstarted.names))
 
 
-@dataclass(frozen=True, slots=True)
-class UnawaitedChecks:
+class UnawaitedChecks(Record):
     """The checks that the merge of a pull request does without, as its list names them."""
 
     without_ci: bool = False
@@ -256,8 +251,7 @@ class RebaseObstacle(StrEnum):
     """GitHub has yet to say that, or the merge may add a commit. The substitute is used only if it says so."""
 
 
-@dataclass(frozen=True, slots=True)
-class MethodSubstitute:
+class MethodSubstitute(Record):
     """The method that a merge will use, if the policy has ``chosen`` another, or if it harms later merges."""
 
     chosen: MergeMethod
@@ -267,16 +261,14 @@ class MethodSubstitute:
     obstacle: RebaseObstacle | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class StopRecheck:
+class StopRecheck(Record):
     """Where a new request would stop a pull request that has stopped. The stage is ``WAITING`` if it would not."""
 
     stage: MergeStage
     note: MergeNote | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class LibraryPin:
+class LibraryPin(Record):
     """The package through which a pull request's repository pins the library ``repo``."""
 
     repo: RepoId
@@ -289,13 +281,10 @@ class LibraryPin:
     """Whether only another library requires the package, so that the repository has no pin of its own."""
 
 
-@dataclass(frozen=True, slots=True)
-class PinnedPull:
+class PinnedPull(Record):
     """A pull request in a request to merge, pinned to the commit and base branch that the requester could see."""
 
     # The names are short, since one entry of the log must have room for three lists of 200 pull requests.
-    STORED_NAMES = MappingProxyType({"rehearsal": "trial", "other_method": "method", "is_for_other_base": "is_base"})
-
     pull: IssueId
     head: str
     """The head commit that the requester could see."""
@@ -320,7 +309,7 @@ class PinnedPull:
     """The commit that the merge left on ``base``."""
     dependents: tuple[IssueId, ...] = ()
     """The pull requests of the plan that needed this one when it was listed, also those that were left out."""
-    rehearsal: PinRehearsal | None = None
+    rehearsal: PinRehearsal | None = field(default=None, name="trial")
     """The rehearsal of its pins that the requester was shown. The request covers these changes of packages."""
     awaits_pins: bool = False
     """Whether it waits until each pin has moved. Otherwise one that needs a person stays, if the tests pass so."""
@@ -334,9 +323,9 @@ class PinnedPull:
     """Whom its merge can reach. It is all users unless ecos has read which files ``head`` changes."""
     unawaited: UnawaitedChecks | None = None
     """What a list shows of the checks that it does without. No guard reads this."""
-    other_method: MethodSubstitute | None = None
+    other_method: MethodSubstitute | None = field(default=None, name="method")
     """What a list shows of its method. The merge itself asks GitHub again."""
-    is_for_other_base: bool = False
+    is_for_other_base: bool = field(default=False, name="is_base")
     """Whether ``base`` is the base that the policy names in place of the default branch."""
 
     @property
@@ -367,8 +356,7 @@ class PinnedPull:
         return self.stage not in (MergeStage.WAITING, MergeStage.MERGED)
 
 
-@dataclass(frozen=True, slots=True)
-class MergeRequest:
+class MergeRequest(Record):
     """A person's request that ecos merge one or more pull requests."""
 
     by: Actor

@@ -2,7 +2,7 @@
 
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import DraftId, Instant, IssueId, RepoId, TextId
 from bot.record.draft import RepeatPeriod
 from bot.record.link import Provenance
@@ -46,8 +46,7 @@ class OmissionReason(StrEnum):
     """Its readers may not see the source, or the readers of the master issue may not know of it."""
 
 
-@dataclass(frozen=True, slots=True)
-class RoundReport:
+class RoundReport(Record):
     """What a round that was due has found."""
 
     outcome: RoundOutcome
@@ -67,8 +66,7 @@ class RoundReport:
         return self.outcome not in (RoundOutcome.SKIPPED, RoundOutcome.RIGHTS_LOST)
 
 
-@dataclass(frozen=True, slots=True)
-class NewRound:
+class NewRound(Record):
     """A round that has changes to propose, and whose issues are not being filed yet."""
 
     home: RepoId
@@ -83,8 +81,7 @@ class NewRound:
     """Its master issue, once that is opened."""
 
 
-@dataclass(frozen=True, slots=True)
-class Order:
+class Order(Record):
     """An approved script or copy that is repeated."""
 
     by: Provenance

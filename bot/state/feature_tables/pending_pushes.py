@@ -3,15 +3,14 @@
 ``features/agents/runs`` writes the table.
 """
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Index, IssueId
 from bot.state.feature_tables.deliveries import Delivery
 from bot.state.feature_tables.joint_runs import JointRunMember
 from bot.state.tables import FeatureTable
 
 
-@dataclass(frozen=True, slots=True)
-class PendingPush:
+class PendingPush(Record):
     """All that ecos needs to record an attempt's success, if the work reaches a pull request without a report."""
 
     profile: str

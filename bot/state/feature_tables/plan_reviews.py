@@ -5,7 +5,7 @@
 
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId, RepoId, TextId
 from bot.state.feature_tables.bookings import Usage
 from bot.state.tables import FeatureTable
@@ -30,8 +30,7 @@ class PlanReviewStage(StrEnum):
     """It has not begun, since the plan's readers may see the code of none of its pull requests."""
 
 
-@dataclass(frozen=True, slots=True)
-class PlanReview:
+class PlanReview(Record):
     """The newest review of a plan, by the agent of ``profile``."""
 
     profile: str

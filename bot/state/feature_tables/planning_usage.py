@@ -1,13 +1,12 @@
 """The table of the time and money that went into planning each plan, by an agent or by a model's crew."""
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 
 
-@dataclass(frozen=True, slots=True)
-class PlanningUsage:
+class PlanningUsage(Record):
     """What all splits of one plan have used, also those that failed, were rejected or answered a wish."""
 
     time: int = 0

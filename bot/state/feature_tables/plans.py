@@ -5,9 +5,10 @@ Features register these tables.
 
 from collections.abc import Iterable
 from functools import partial
-from types import MappingProxyType
 
-from bot.basics.frozen import dataclass, replace
+from msgspec import field
+
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import DraftId, Index, Instant, IssueId, TextId
 from bot.record.fact import PlanEntriesParsed, PlanEntry, PlanOrdering
 from bot.record.kind import Fact, kind
@@ -17,11 +18,8 @@ from bot.state.model import State
 from bot.state.tables import FeatureTable, prefer_new_item_row
 
 
-@dataclass(frozen=True, slots=True)
-class PlanEntries:
+class PlanEntries(Record):
     """The entries of work that an item's description lists, in their order."""
-
-    STORED_NAMES = MappingProxyType({"sequence": "order"})
 
     text: TextId
     """The id of the description from which the entries were read."""
@@ -29,7 +27,7 @@ class PlanEntries:
     """The entries that were read from the description, and then the gaps that people have approved."""
     criteria: tuple[PlanEntry, ...] = ()
     """The checkboxes that say when the work is finished."""
-    sequence: tuple[PlanOrdering, ...] = ()
+    sequence: tuple[PlanOrdering, ...] = field(default=(), name="order")
     by_bot: bool = False
     """Whether the issue was opened by a bot that is neither ecos nor a registered agent."""
 
@@ -86,8 +84,7 @@ next comparison.
 """
 
 
-@dataclass(frozen=True, slots=True)
-class FiledLine:
+class FiledLine(Record):
     """A line of a plan for which a split has filed an issue, or is filing one."""
 
     start: int
@@ -98,8 +95,7 @@ class FiledLine:
     """The issue that was filed for the entry, or None while it is being filed."""
 
 
-@dataclass(frozen=True, slots=True)
-class FiledLines:
+class FiledLines(Record):
     """The entries of the plan description ``text`` for which a split has filed issues."""
 
     text: TextId
@@ -114,8 +110,7 @@ def _update_filed_lines_after_transfer(filed: FiledLines, item: IssueId, new_ite
 FILED_LINES = FeatureTable("served", IssueId, FiledLines, moved=_update_filed_lines_after_transfer)
 
 
-@dataclass(frozen=True, slots=True)
-class PassageWork:
+class PassageWork(Record):
     """A person's statement that ``item`` is work for a passage of a plan. It holds while ``item`` is linked as work."""
 
     passage: Span

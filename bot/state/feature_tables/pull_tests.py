@@ -5,7 +5,7 @@ request must have that pin moved, and pass without the stand-in, before it is me
 ``features/agents/runs`` writes the table.
 """
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Index, Instant, IssueId, ItemState, PinStage, RepoId, TextId
 from bot.record.pins import KeptPin
 from bot.state.feature_tables.agents import find_agent_by_name
@@ -17,8 +17,7 @@ from bot.state.tables import FeatureTable
 MAX_RESULTS_PER_PULL = 200
 
 
-@dataclass(frozen=True, slots=True)
-class UsedStandIn:
+class UsedStandIn(Record):
     """A library whose code took the place of a pinned package."""
 
     pin: LibraryPin
@@ -26,15 +25,13 @@ class UsedStandIn:
     """The library's pull requests that the work needs, and that the pinned version lacks."""
 
 
-@dataclass(frozen=True, slots=True)
-class MovedPin:
+class MovedPin(Record):
     package: str
     target: str
     """The version or commit that the package is pinned to now."""
 
 
-@dataclass(frozen=True, slots=True)
-class CommitResult:
+class CommitResult(Record):
     """The fact that the tests of ``profile`` found no new failure on ``commit``, with ``base`` merged in."""
 
     commit: str
@@ -63,8 +60,7 @@ class CommitResult:
     """The files that still name the old version of a moved pin."""
 
 
-@dataclass(frozen=True, slots=True)
-class PinObstacle:
+class PinObstacle(Record):
     """The reason why a runner could not make the commit ``head`` pass without its stand-ins."""
 
     head: str
@@ -79,8 +75,7 @@ class PinObstacle:
     """Whether the tests pass without the release or the move that it waits for. A request may then keep the pin."""
 
 
-@dataclass(frozen=True, slots=True)
-class PullTests:
+class PullTests(Record):
     results: tuple[CommitResult, ...] = ()
     """The newest result of each tested commit, oldest first. One that keeps pins follows that with stand-ins."""
     obstacle: PinObstacle | None = None

@@ -1,14 +1,13 @@
 """The table of the issues whose work was taken out of a runner's pull request. ``features/agents/runs`` writes it."""
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId
 from bot.state.feature_tables.joint_runs import JointRunMember
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 
 
-@dataclass(frozen=True, slots=True)
-class RemovedWork:
+class RemovedWork(Record):
     """The record that the branch of ``pull`` no longer has the work that a runner pushed for an issue."""
 
     pull: IssueId

@@ -1,12 +1,11 @@
 """Defines what an attempt and its commit keep of the causes of a repair, which the repair state soon forgets."""
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId, Instant, TextId
 from bot.record.text import Span
 
 
-@dataclass(frozen=True, slots=True)
-class RepairTrigger:
+class RepairTrigger(Record):
     """One request, failed check or conflict that calls for a repair."""
 
     reason: str

@@ -5,10 +5,11 @@
 
 from enum import StrEnum
 from sys import maxsize
-from types import MappingProxyType
 from typing import NamedTuple
 
-from bot.basics.frozen import dataclass, replace
+from msgspec import field
+
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import CommentId, Instant, IssueId, ItemKind, ItemState, Permission, TextId, UserId
 from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
 from bot.record.snapshots import Actor, RunSnapshot
@@ -62,8 +63,7 @@ class RepairCause(NamedTuple):
     at: Instant
 
 
-@dataclass(frozen=True, slots=True)
-class LinePlace:
+class LinePlace(Record):
     """The line of a diff that a remark is about."""
 
     commit: str
@@ -76,8 +76,7 @@ class LinePlace:
     """The text of the line."""
 
 
-@dataclass(frozen=True, slots=True)
-class RepairInstruction:
+class RepairInstruction(Record):
     """The words that somebody wrote after ``/ecos repair``, unless they are on the pull request and for all of it."""
 
     by: ClaimHolder
@@ -85,8 +84,7 @@ class RepairInstruction:
     place: LinePlace | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class Request:
+class Request(Record):
     """A request to change a pull request, which comes from a review, from ``/ecos repair`` or from a conflict."""
 
     key: str
@@ -140,8 +138,7 @@ class Request:
         return self.flaw in (RepairReason.CHANGES, RepairReason.ASKED) and not self.by_agent
 
 
-@dataclass(frozen=True, slots=True)
-class WithheldQuestion:
+class WithheldQuestion(Record):
     """An agent's report that the failed checks need no change, which is posted if they fail a second time."""
 
     item: IssueId
@@ -150,15 +147,12 @@ class WithheldQuestion:
     notified: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
-class RepairState:
+class RepairState(Record):
     """The reviews, repair requests and repair attempts of one open pull request."""
-
-    STORED_NAMES = MappingProxyType({"stances": "verdicts"})
 
     maker: str = ""
     """The agent that opened the pull request, named it in ``done``, or last took it. It is empty if no agent did."""
-    stances: tuple[tuple[UserId, int], ...] = ()
+    stances: tuple[tuple[UserId, int], ...] = field(default=(), name="verdicts")
     """For each reviewer, the rank of their newest stance."""
     requests: tuple[Request, ...] = ()
     handed: tuple[str, ...] = ()

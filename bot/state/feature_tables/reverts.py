@@ -1,6 +1,6 @@
 """The table of the issues that take merged work back. ``features/agents/split`` and ``reverts`` write it."""
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId
 from bot.record.reverts import RevertTask
 from bot.record.snapshots import Actor
@@ -10,8 +10,7 @@ from bot.state.model import State
 from bot.state.tables import FeatureTable
 
 
-@dataclass(frozen=True, slots=True)
-class RevertIssue:
+class RevertIssue(Record):
     """What an issue takes back, and who has asked for that."""
 
     task: RevertTask

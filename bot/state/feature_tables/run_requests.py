@@ -6,7 +6,7 @@
 
 from functools import lru_cache
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId
 from bot.record.looks import CopyTask
 from bot.record.snapshots import Actor
@@ -21,8 +21,7 @@ from bot.text.skills import hash_label_as_skill
 _get_cached_label_digest = lru_cache(maxsize=1)(hash_label_as_skill)
 
 
-@dataclass(frozen=True, slots=True)
-class RunRequest:
+class RunRequest(Record):
     """A person's request that an agent work on an issue.
 
     It stands in for the label that a runner needs, and it ends when somebody removes that label.

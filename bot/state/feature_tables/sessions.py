@@ -6,7 +6,7 @@
 from collections.abc import Callable, Iterable
 from datetime import UTC, datetime
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import DAY, Duration, Index, Instant, IssueId, TextId
 from bot.record.session import TASK_KINDS, Note, NoteConsistencyStrategy, NoteKind, SessionId, YjsRangeErasure
 from bot.record.text import Span
@@ -34,8 +34,7 @@ LIMIT_WARNING_FRACTION = 0.8
 """ecos warns when a session has used this fraction of a limit."""
 
 
-@dataclass(frozen=True, slots=True)
-class LoggedNote:
+class LoggedNote(Record):
     """A note of a session that is stored in the log.
 
     All notes of a session with the strong strategy are logged, and so are notes that come from comments.
@@ -67,8 +66,7 @@ class LoggedNote:
         return Note(self.at, self.key, self.by, self.kind, text)
 
 
-@dataclass(frozen=True, slots=True)
-class SessionParticipant:
+class SessionParticipant(Record):
     """An agent or person who takes part in a session."""
 
     name: str
@@ -77,16 +75,14 @@ class SessionParticipant:
     """The Yjs client ids under which only this participant may write."""
 
 
-@dataclass(frozen=True, slots=True)
-class RestoreSource:
+class RestoreSource(Record):
     """The origin of a restored session: it began as a copy of ``session``, as that was at the time ``at``."""
 
     session: SessionId
     at: Instant
 
 
-@dataclass(frozen=True, slots=True)
-class SessionRecord:
+class SessionRecord(Record):
     """What the log records about one session of shared notes on an issue."""
 
     item: IssueId
@@ -136,8 +132,7 @@ SESSIONS = FeatureTable(
 )
 
 
-@dataclass(frozen=True, slots=True)
-class SessionContents:
+class SessionContents(Record):
     """One replica's copy of the contents of a session."""
 
     notes: tuple[Note, ...] = ()

@@ -4,7 +4,7 @@
 """
 
 from bot.basics.errors import UserMistake
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId, Index, Instant, IssueId
 from bot.record.action import ActionId, Actions, DesiredStateAction, React, Reaction, Reply
 from bot.record.link import Origin
@@ -20,8 +20,7 @@ SINGLE_ROW_KEY = "installation"
 """The key of the only row in the tables ``RIVAL`` and ``TAKE_OVER``."""
 
 
-@dataclass(frozen=True, slots=True)
-class RivalInstallation:
+class RivalInstallation(Record):
     """Another installation of ecos that writes with the same account, and that goes on while this one stands back."""
 
     item: IssueId
@@ -32,8 +31,7 @@ class RivalInstallation:
     """The lot of the other installation: a number that identifies its start."""
 
 
-@dataclass(frozen=True, slots=True)
-class TakeOver:
+class TakeOver(Record):
     """The record that this installation took over the writing on GitHub from another one."""
 
     at: Instant
@@ -42,8 +40,7 @@ class TakeOver:
     """The lot of the installation from which this one took over."""
 
 
-@dataclass(frozen=True, slots=True)
-class KeptAnswer:
+class KeptAnswer(Record):
     """The actions in answer to a text's commands that were left undone, because they were left to another
     installation.
     """

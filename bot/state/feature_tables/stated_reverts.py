@@ -2,15 +2,14 @@
 
 from collections.abc import Mapping
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId
 from bot.state.model import State
 from bot.state.table_index import derive_once
 from bot.state.tables import FeatureTable
 
 
-@dataclass(frozen=True, slots=True)
-class StatedRevert:
+class StatedRevert(Record):
     """What the title, the description or the branch of one pull request says that it reverts."""
 
     numbers: tuple[int, ...] = ()

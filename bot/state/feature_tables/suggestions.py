@@ -5,7 +5,7 @@ They are no links, so no gate, merge, agent or copy to GitHub can see them. ``bo
 
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Instant, IssueId
 from bot.record.text import Span
 from bot.state.tables import FeatureTable, prefer_new_item_row
@@ -18,8 +18,7 @@ class ModelVerdict(StrEnum):
     REJECTED = "rejected"
 
 
-@dataclass(frozen=True, slots=True)
-class Suggestion:
+class Suggestion(Record):
     """An item that may be work of a plan, with what it matches. That may be the whole plan."""
 
     item: IssueId

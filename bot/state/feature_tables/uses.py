@@ -8,14 +8,13 @@ import re
 from collections import defaultdict
 from collections.abc import Container, Iterable
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import PinKind, RepoId
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 
 
-@dataclass(frozen=True, slots=True)
-class Use:
+class Use(Record):
     """A project's direct dependency on one package of another repository."""
 
     user: RepoId
@@ -38,8 +37,7 @@ class Use:
         return self.kind is PinKind.COMMIT and not (self.ref or self.follows_branch)
 
 
-@dataclass(frozen=True, slots=True)
-class ManifestSummary:
+class ManifestSummary(Record):
     """What ecos keeps of the manifests on a repository's base."""
 
     uses: tuple[Use, ...] = ()

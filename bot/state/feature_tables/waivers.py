@@ -1,14 +1,13 @@
 """The table of the dependencies that a pull request need not wait for. ``features/pulls/checks`` writes it."""
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Instant, IssueId, TextId
 from bot.record.link import Provenance
 from bot.record.text import Span
 from bot.state.tables import FeatureTable
 
 
-@dataclass(frozen=True, slots=True)
-class Waiver:
+class Waiver(Record):
     """The permission, given by somebody with the right to merge, to merge a pull request before some of its
     dependencies.
     """

@@ -2,7 +2,7 @@
 
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import DraftId, Instant, IssueId, RepoId, TextId
 from bot.record.draft import CrewFault
 from bot.record.kind import Fact, kind
@@ -28,8 +28,7 @@ class WishStage(StrEnum):
     UNANSWERED = "unanswered"
 
 
-@dataclass(frozen=True, slots=True)
-class Wish:
+class Wish(Record):
     """A person's words on a whole plan, and what became of them."""
 
     key: str

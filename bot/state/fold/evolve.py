@@ -11,8 +11,8 @@ from sys import maxsize
 from typing import Any, assert_never
 
 from bot.basics.errors import BrokenInvariant
-from bot.basics.frozen import replace
 from bot.basics.persistent_map import Map
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, RepoId
 from bot.record import codec
 from bot.record.clients import ApiTokenAddedOrRevoked, InboxMarkedRead

@@ -6,7 +6,7 @@ The facts of a feature have their rows in that feature's folder.
 from collections.abc import Callable
 from typing import Any
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.registry import Registry, cache_until_registries_change
 from bot.basics.vocabulary import Index, Instant, IssueId, ItemState
 from bot.record.fact import (
@@ -43,8 +43,7 @@ MAX_FORMER_LOGINS = 8
 """How many former logins of an account are kept."""
 
 
-@dataclass(frozen=True, slots=True)
-class FactFold[FactT: Fact]:
+class FactFold[FactT: Fact](Record):
     """The registration of the function that applies one type of fact to the state."""
 
     fact: type[FactT]

@@ -6,7 +6,7 @@ been started.
 
 from collections.abc import Iterable, Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import DAY, HOUR, Duration, Index, Instant, IssueId
 from bot.record.action import (
     Action,

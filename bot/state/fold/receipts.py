@@ -6,7 +6,7 @@ For the effects of refreshes, see ``bot/state/maintained_aspects.py``.
 from collections.abc import Callable
 from typing import Any
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.registry import Registry, cache_until_registries_change
 from bot.basics.vocabulary import Index, Instant
 from bot.record.action import Action
@@ -19,8 +19,7 @@ def _do_nothing(branch: State, *ignored: object) -> None:
     """Leave the state unchanged. This is the default for the callbacks of a ``ReceiptHandler``."""
 
 
-@dataclass(frozen=True, slots=True)
-class ReceiptHandler[ActionT: Action]:
+class ReceiptHandler[ActionT: Action](Record):
     """The callbacks that update the state when an action of one class ends."""
 
     action: type[ActionT]

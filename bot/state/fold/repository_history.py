@@ -4,7 +4,7 @@ Links from texts are found again when the texts are read again. Commands about l
 texts, so their effects are retained. All of this data is bounded.
 """
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, RepoId, RepoName, TextId
 from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Link

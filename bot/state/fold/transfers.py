@@ -6,7 +6,7 @@ their readers may not know of that repository.
 
 from operator import attrgetter
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, IssueId, RepoId, Visibility
 from bot.record.link import Link, Origin
 from bot.state import graph, tables

@@ -9,7 +9,7 @@ import re
 from bisect import bisect_right
 from enum import Enum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.inline import InlineKind
 
@@ -32,8 +32,7 @@ class BlockKind(Enum):
     """Words between the tags of an HTML block. They can mention items, but are never a command or part of a plan."""
 
 
-@dataclass(frozen=True, slots=True)
-class LinePiece:
+class LinePiece(Record):
     """A stretch of a line that is all of one kind, such as plain text, inline code or a tag."""
 
     kind: InlineKind
@@ -43,8 +42,7 @@ class LinePiece:
     """For plain text, this equals ``source[start:end]``, except that control characters are shown as U+FFFD."""
 
 
-@dataclass(frozen=True, slots=True)
-class HyperlinkInLine:
+class HyperlinkInLine(Record):
     """A Markdown link in a line, written at ``source[start:end]``.
 
     Its label is ``line.text[first:last]``. A label that goes on in the next line is cut at the end of this
@@ -58,8 +56,7 @@ class HyperlinkInLine:
     href: str
 
 
-@dataclass(frozen=True, slots=True)
-class VisibleLine:
+class VisibleLine(Record):
     """One line of a paragraph or heading, or one cell of a table, without list marks and checkboxes."""
 
     block: BlockKind
@@ -123,8 +120,7 @@ class VisibleLine:
         return bisect_right(self.begins, position) - 1
 
 
-@dataclass(frozen=True, slots=True)
-class MarkdownDocument:
+class MarkdownDocument(Record):
     """A parsed Markdown text: its source and its visible lines."""
 
     source: str

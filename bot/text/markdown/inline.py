@@ -15,8 +15,8 @@ from markdown_it import MarkdownIt
 from markdown_it.rules_inline import StateInline, autolink, backtick, entity, escape, html_inline, image, link
 from markdown_it.rules_inline.emphasis import tokenize as emphasis
 from markdown_it.rules_inline.strikethrough import tokenize as strikethrough
+from msgspec import Struct, field
 
-from bot.basics.frozen import dataclass, field
 from bot.text.lazy_pattern import compile_lazily
 
 InlineRule = Callable[[StateInline, bool], bool]
@@ -66,8 +66,7 @@ class InlineHyperlink(NamedTuple):
     href: str
 
 
-@dataclass(slots=True)
-class InlineMarkupCollector:
+class InlineMarkupCollector(Struct):
     """Collects the spans, links and delimiters that the wrapped rules of markdown-it find in one block."""
 
     marks: list[InlineSpan] = field(default_factory=list)

@@ -9,7 +9,7 @@ https://github.github.com/gfm/
 """
 
 import re
-from dataclasses import replace
+from copy import replace
 from functools import lru_cache
 from itertools import accumulate
 

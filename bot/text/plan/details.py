@@ -6,7 +6,7 @@ import re
 from collections import defaultdict
 from collections.abc import Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.text.entries import OutlineEntry, OutlineEntryKind
 from bot.text.headings import HeadingTopic
 from bot.text.lazy_pattern import compile_lazily
@@ -35,8 +35,7 @@ _REPOSITORY_TITLE = compile_lazily(
 )
 
 
-@dataclass(frozen=True, slots=True)
-class SourceExcerpt:
+class SourceExcerpt(Record):
     """The text that a reader sees of ``source[start:end]``, or of a part of that range."""
 
     words: str
@@ -44,8 +43,7 @@ class SourceExcerpt:
     end: int
 
 
-@dataclass(frozen=True, slots=True)
-class RepositoryHint:
+class RepositoryHint(Record):
     """A word that may name the repository of a task, and the title that the task has if the word does."""
 
     name: str

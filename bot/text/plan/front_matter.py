@@ -5,8 +5,10 @@ People write them by hand, and often not as valid YAML. So it reads only ``key: 
 
 import re
 
+from msgspec import field
+
 from bot.basics.front_matter import find_front_matter
-from bot.basics.frozen import dataclass, field
+from bot.basics.record import Record
 from bot.text.lazy_pattern import compile_lazily
 
 _FIRST_FIELD = compile_lazily(r"(?:#.*\n)*[a-z_][\w-]*:")
@@ -22,8 +24,7 @@ _MAX_START_OFFSET = 1_000
 """How far into the text the front matter may begin. An issue that holds a file may first say where the file is from."""
 
 
-@dataclass(frozen=True, slots=True)
-class FrontMatter:
+class FrontMatter(Record):
     """The fields between the two ``---`` at the top of a plan."""
 
     span: range = range(0)
@@ -38,8 +39,7 @@ class FrontMatter:
         return " ".join(self.values.get(key, ()))
 
 
-@dataclass(frozen=True, slots=True)
-class FrontMatterTask:
+class FrontMatterTask(Record):
     """One entry of a list of tasks in the front matter."""
 
     span: range

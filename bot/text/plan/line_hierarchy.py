@@ -2,10 +2,12 @@
 
 import re
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
+from copy import replace
 from itertools import groupby
 
-from bot.basics.frozen import dataclass, field
+from msgspec import field
+
+from bot.basics.record import Record
 from bot.text.headings import HeadingTopic
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import BlockKind, MarkdownDocument, VisibleLine
@@ -26,8 +28,7 @@ not a status.
 """
 
 
-@dataclass(frozen=True, slots=True)
-class CellWithHeader:
+class CellWithHeader(Record):
     """One cell of a table's row, with the header of its column."""
 
     header: VisibleLine | None
@@ -37,8 +38,7 @@ class CellWithHeader:
     is_struck: bool
 
 
-@dataclass(frozen=True, slots=True, eq=False)
-class LineWithAncestors:
+class LineWithAncestors(Record, eq=False):
     """A line of a plan, or a row of a table, with the headings and entries that it is under."""
 
     line: VisibleLine

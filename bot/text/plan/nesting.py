@@ -1,7 +1,7 @@
 """Adjusts the entries of an outline according to the entries that they contain or are nested in."""
 
 from collections import defaultdict
-from dataclasses import replace
+from copy import replace
 
 from bot.text.entries import OutlineEntry, OutlineEntryKind, PlanOutline, WhereCountsAsWork
 from bot.text.mentions import ItemMention

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Sequence
-from dataclasses import replace
+from copy import replace
 from itertools import groupby
 
 from bot.text.bot_address import find_line_bounds, is_addressed_to_bot

@@ -6,7 +6,7 @@ readers may not see.
 
 import re
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.blocks import BlockStructure, find_line_number, normalize_newlines
 
@@ -18,16 +18,14 @@ _SOURCE_MARK = compile_lazily(
 )
 
 
-@dataclass(frozen=True, slots=True)
-class CopiedLineDigest:
+class CopiedLineDigest(Record):
     """A line as ecos copied it from the file: a short digest of its words, and whether its checkbox was ticked."""
 
     digest: str
     is_ticked: bool
 
 
-@dataclass(frozen=True, slots=True)
-class SourceFileMark:
+class SourceFileMark(Record):
     """The content of the hidden line that ties a master issue to the file that it was created from."""
 
     key: str

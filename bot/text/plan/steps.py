@@ -8,7 +8,9 @@ import re
 from collections.abc import Sequence
 from functools import lru_cache
 
-from bot.basics.frozen import dataclass, field
+from msgspec import field
+
+from bot.basics.record import Record
 from bot.text.headings import MAX_LABEL_CHARS, HeadingTopic, classify_heading
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.plan import columns
@@ -93,8 +95,7 @@ _NON_WORK_TOPICS = (
 )
 
 
-@dataclass(frozen=True, slots=True)
-class StepsAndCriteria:
+class StepsAndCriteria(Record):
     """The steps and the hand-marked criteria of a plan."""
 
     work: dict[int, bool] = field(default_factory=dict)

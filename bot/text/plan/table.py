@@ -4,7 +4,7 @@ import re
 from collections import Counter
 from collections.abc import Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.text.headings import MAX_LABEL_CHARS
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import VisibleLine
@@ -30,8 +30,7 @@ _BLOCKS_HEADER = compile_lazily(r"(?:un)?blocks|(?:de)?bloque")
 _OWN_ITEM_ROLES = (MentionRole.FIRST, MentionRole.APART)
 
 
-@dataclass(frozen=True, slots=True)
-class PlanTableRow:
+class PlanTableRow(Record):
     """One row of a table in a plan, with the items that it mentions and those that it waits for."""
 
     cells: Sequence[VisibleLine]

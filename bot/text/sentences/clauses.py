@@ -9,7 +9,7 @@ functions are pure and bounded: they read only nearby words.
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Relation
 from bot.text.phrases import (
     AMBIGUOUS_PHRASES,
@@ -90,8 +90,7 @@ _UNSURE_PAST_OR_DENIED_WORDS = HYPOTHETICAL_WORDS | PAST_TENSE_WORDS | DENIAL_WO
 _CLOSING_QUOTE = {'"': '"', "“": "”", "«": "»"}
 
 
-@dataclass(frozen=True, slots=True)
-class StatedRelation:
+class StatedRelation(Record):
     """The relation that a sentence or label states, or only suggests, for a list of items."""
 
     word: DirectedRelation
@@ -101,8 +100,7 @@ class StatedRelation:
     """Whether the relation is a statement, and not only a guess."""
 
 
-@dataclass(frozen=True, slots=True)
-class _SentenceAroundItems:
+class _SentenceAroundItems(Record):
     """The words of a sentence before and after one token that stands for a list of items."""
 
     before: Sequence[str]

@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator
 from itertools import pairwise
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.mentions import MentionInLine
 from bot.text.sentences.groups import ItemReferenceGroup, LineWithItemGroups

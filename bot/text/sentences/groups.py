@@ -4,7 +4,7 @@ import re
 from collections.abc import Sequence
 from itertools import pairwise, takewhile
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.text.bot_address import find_line_bounds, is_addressed_to_bot
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import BlockKind, VisibleLine
@@ -52,8 +52,7 @@ _VISIBLE_ITEM_NUMBER = compile_lazily(r"#[0-9]|GH-[0-9]|/[0-9]", re.IGNORECASE)
 """Matches an item's number in visible text, as in ``#3``, ``GH-3`` or ``issues/3``."""
 
 
-@dataclass(frozen=True, slots=True)
-class ItemReferenceGroup:
+class ItemReferenceGroup(Record):
     """A list of one or more items in a line, such as ``#3, #4 and #5``. Its text is ``line.text[begin:end]``."""
 
     members: Sequence[GroupMember]
@@ -67,8 +66,7 @@ class ItemReferenceGroup:
     """Whether the group has a real mention, not only lookalikes."""
 
 
-@dataclass(frozen=True, slots=True)
-class LineWithItemGroups:
+class LineWithItemGroups(Record):
     """A line together with its lists of items and its tokens."""
 
     line: VisibleLine

@@ -2,9 +2,11 @@
 
 import re
 from collections.abc import Iterable, Iterator
-from dataclasses import replace
+from copy import replace
 
-from bot.basics.frozen import dataclass
+from msgspec import Struct
+
+from bot.basics.record import Record
 from bot.basics.vocabulary import Relation
 from bot.text.bot_address import find_line_bounds
 from bot.text.headings import HeadingTopic, classify_heading
@@ -43,8 +45,7 @@ _NO_BLOCKERS = compile_lazily(
 )
 
 
-@dataclass(frozen=True, slots=True)
-class ListLabelMeaning:
+class ListLabelMeaning(Record):
     """The relation that a heading or label states for the entries below it."""
 
     word: DirectedRelation | None
@@ -61,8 +62,7 @@ class ListLabelMeaning:
     """Whether the label cancels the entries' own statements, as ``Removed:`` does."""
 
 
-@dataclass(slots=True)
-class ListLabelTracker:
+class ListLabelTracker(Struct):
     """Tracks the label that applies to the current line. The lines of a text are passed in one after the other."""
 
     grammar: GrammarSettings

@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterator, Sequence
 from enum import IntEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import VisibleLine
 from bot.text.mentions import (
@@ -34,8 +34,7 @@ class ReferenceLikeness(IntEnum):
     """The lookalike resembles a reference to an issue, a merge request, a review or a change."""
 
 
-@dataclass(frozen=True, slots=True)
-class ReferenceLookalike:
+class ReferenceLookalike(Record):
     """Text that looks like a reference but names no item for certain.
 
     Its visible text is ``line.text[begin:end]``, which is ``source[span[0]:span[1]]`` in the source.

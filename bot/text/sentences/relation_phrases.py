@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Relation
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.phrases import MAX_PHRASE_WORDS, MEANS_DEPENDS_ON, RELATION_LABELS, RELATION_PHRASES
@@ -56,8 +56,7 @@ _LATER = compile_lazily(r"later|in (?:an? |the )?(?:follow|later|next|another|se
 _ALMOST_WORDS = make_word_set("partly partially mostly almost nearly half presque")
 
 
-@dataclass(frozen=True, slots=True)
-class RelationPhraseMatch:
+class RelationPhraseMatch(Record):
     """A relation phrase that was found in a sentence: the words at ``[begin:end]`` mean the relation ``word``."""
 
     begin: int

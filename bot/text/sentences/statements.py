@@ -5,7 +5,7 @@ text above it.
 import re
 from collections.abc import Iterator, Sequence
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Relation
 from bot.text.bot_address import find_line_bounds
 from bot.text.lazy_pattern import compile_lazily
@@ -61,8 +61,7 @@ _NEGATION_BEFORE_ITEM = compile_lazily(
 )
 
 
-@dataclass(frozen=True, slots=True)
-class ItemGroupRelation:
+class ItemGroupRelation(Record):
     """What a line states about one group of items."""
 
     stated: StatedRelation | None

@@ -3,10 +3,10 @@ a row, if it states any.
 """
 
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
+from copy import replace
 from itertools import pairwise
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.text.bot_address import find_line_bounds
 from bot.text.markdown.document import VisibleLine
 from bot.text.phrases import MEANS_CONTAINS
@@ -19,8 +19,7 @@ _STATUS_HEADER_WORDS = make_word_set("status state result statut etat resultat")
 """Words in the header of the last column that show that each row is about the thing in its first cell."""
 
 
-@dataclass(frozen=True, slots=True)
-class TokenizedCell:
+class TokenizedCell(Record):
     """A table cell that is not empty, with its tokens."""
 
     line: VisibleLine
@@ -32,8 +31,7 @@ class TokenizedCell:
         return any(word.word == ITEM and word.naming is not ReferenceStyle.ADDRESS for word in self.words)
 
 
-@dataclass(frozen=True, slots=True)
-class CellRelation:
+class CellRelation(Record):
     """What a table states about the items in one cell."""
 
     cell: TokenizedCell

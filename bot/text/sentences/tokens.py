@@ -6,7 +6,7 @@ import unicodedata
 from collections.abc import Container, Sequence
 from enum import Enum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.relations import strip_accents
 
@@ -35,8 +35,7 @@ class ReferenceStyle(Enum):
     """The text is a URL that does not look like an item."""
 
 
-@dataclass(frozen=True, slots=True)
-class Token:
+class Token(Record):
     """One word or sign of a line, whose text is ``line[begin:end]``."""
 
     word: str

@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator, Sequence
 from itertools import zip_longest
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.text.bot_address import find_line_bounds
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import BlockKind, VisibleLine
@@ -48,8 +48,7 @@ _NONE_VALUE = compile_lazily(
 """Matches a value that says that there is nothing to wait for, such as ``none`` or ``N/A``."""
 
 
-@dataclass(frozen=True, slots=True)
-class DependencyTrailer:
+class DependencyTrailer(Record):
     """A label with its value, such as ``Depends on: #3``. The value is ``text[begin:end]`` in the text of its line."""
 
     label: int

@@ -8,7 +8,7 @@ sentences with a line break.
 from collections.abc import Sequence
 from itertools import pairwise
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Relation
 from bot.text.bot_address import is_addressed_to_bot
 from bot.text.lazy_pattern import compile_lazily

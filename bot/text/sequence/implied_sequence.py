@@ -9,7 +9,8 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import pairwise
 
-from bot.basics.frozen import dataclass, field
+from msgspec import Struct, field
+
 from bot.text.entries import PlanOutline
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import MarkdownDocument
@@ -36,8 +37,7 @@ TaskBatch = list[int]
 """The start offsets of tasks that may be done in parallel."""
 
 
-@dataclass(slots=True)
-class TaskSequence:
+class TaskSequence(Struct):
     """The stated and the implied dependencies of a plan's tasks. Every entry is identified by its start offset."""
 
     stated: defaultdict[int, set[int]] = field(default_factory=lambda: defaultdict(set))

@@ -5,7 +5,8 @@ entry's title.
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from functools import cached_property
 
 from bot.text.entries import SequenceNode

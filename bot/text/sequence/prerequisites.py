@@ -6,7 +6,8 @@ It accounts for every word in a table's column of dependencies, and for unknown 
 import re
 from collections.abc import Sequence
 
-from bot.basics.frozen import dataclass, field
+from msgspec import Struct, field
+
 from bot.text.entries import PlanOutline
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import MarkdownDocument
@@ -33,8 +34,7 @@ _DESCRIPTION_AFTER_NAME = compile_lazily(r"[^,0-9]*(?=,|$)")
 """Matches the words after a name, as in "T1 Schema" or "Phase 1 complete"."""
 
 
-@dataclass(slots=True)
-class TaskPrerequisites:
+class TaskPrerequisites(Struct):
     """What one task waits for, according to the cells of its row or to the prose about it."""
 
     rows: list[int] = field(default_factory=list)

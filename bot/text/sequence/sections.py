@@ -4,7 +4,9 @@ import re
 from collections.abc import Sequence
 from itertools import groupby
 
-from bot.basics.frozen import dataclass, field
+from msgspec import Struct, field
+
+from bot.basics.record import Record
 from bot.text.entries import PlanOutline
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import BlockKind, MarkdownDocument, VisibleLine
@@ -33,8 +35,7 @@ _ISSUE_WORD_BEFORE_ROW = compile_lazily(r"\b(?:l['’])?(?:issue|ticket) (?=row 
 """Matches the word "issue" or "ticket" before a number that means a section of the plan."""
 
 
-@dataclass(slots=True, eq=False)
-class PlanSection:
+class PlanSection(Struct, eq=False):
     """A heading, label, list entry or table row of a plan, together with everything that is nested under it."""
 
     level: int
@@ -54,8 +55,7 @@ class PlanSection:
         return self.level > _LABEL_LEVEL
 
 
-@dataclass(frozen=True, slots=True)
-class LineOrCellPassage:
+class LineOrCellPassage(Record):
     """The plain ``text`` of the line or cell ``source[start:end]``, which lies in ``section``."""
 
     text: str

@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator
 from enum import Enum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.text.lazy_pattern import compile_lazily
 
 
@@ -38,8 +38,7 @@ _BARE_NUMBER = compile_lazily(rf"(?P<nth>(?:[A-Z]{{1,2}}-?)?(?:{_NUMBER})|[A-Z](
 _FURTHER_NUMBER = compile_lazily(r"(?:(?P<range>[-–]| to | à )|,? and |,? et |, ?| ?[&+/、] ?)(?P<nth>[0-9]{1,2})\b")
 
 
-@dataclass(frozen=True, slots=True)
-class SectionName:
+class SectionName(Record):
     """The kind and the number by which a plan calls a section."""
 
     kind: SectionKind

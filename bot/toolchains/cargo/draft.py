@@ -1,7 +1,9 @@
 """Drafts a lock file for cargo to complete. ``cargo update --precise`` could move only one crate at a time."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import asdict, replace
+from copy import replace
+
+from msgspec.structs import asdict
 
 from bot.toolchains.cargo.lock import LOCK_FILE, LockEntry, list_entries
 from bot.toolchains.cargo.workspace import map_crates

@@ -4,7 +4,7 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Iterator
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 
 _TEXT = re.compile(
     r"""//.*|/\*(?s:.*?)(?:\*/|\Z)|\bb?r(#*)"(?s:.*?)(?:"\1|\Z)|"(?:\\(?s:.)|[^"\\])*+"?|'(?:\\.[^'\n]{0,8}|[^'\\])'"""
@@ -21,8 +21,7 @@ _EXAMPLE = re.compile(r"^ *(`{3,})(.*)\n((?s:.*?))(?:^ *\1|\Z)", re.MULTILINE)
 _NO_TEST = re.compile(r"\b(?:ignore|text|txt|toml|json|sh|bash|console|none|plain)\b")
 
 
-@dataclass(frozen=True, slots=True)
-class _Item:
+class _Item(Record):
     """A test, or a module or helper that exists only in tests, with its attributes."""
 
     name: str

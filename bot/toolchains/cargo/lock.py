@@ -4,7 +4,7 @@ import hashlib
 import re
 from urllib.parse import unquote
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.toolchains.git_addresses import is_commit_id, parse_git_address
 from bot.toolchains.toolchain import ResolvedPackage
 from bot.toolchains.unchecked import as_list, as_table, get_text, omit_keys, parse_toml
@@ -12,8 +12,7 @@ from bot.toolchains.unchecked import as_list, as_table, get_text, omit_keys, par
 LOCK_FILE = "Cargo.lock"
 
 
-@dataclass(frozen=True, slots=True)
-class LockEntry:
+class LockEntry(Record):
     """One version of a crate. cargo ignores an entry that no manifest asks for."""
 
     name: str

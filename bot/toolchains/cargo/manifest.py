@@ -7,7 +7,7 @@ from typing import Any
 
 from tomlkit.exceptions import TOMLKitError
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.toolchains.cargo.versions import raise_lower_bound
 from bot.toolchains.git_addresses import is_commit_id, parse_git_address
 from bot.toolchains.toml_writing import format_toml, make_toml_string, parse_toml_with_layout
@@ -19,8 +19,7 @@ _REFERENCE_KEYS = ("rev", "tag", "branch")
 _MARKER = "ecos-moved-reference"
 
 
-@dataclass(frozen=True, slots=True)
-class Declaration:
+class Declaration(Record):
     """One dependency in a manifest."""
 
     keys: tuple[str, ...]

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Iterable, Mapping
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import PinKind
 from bot.toolchains.cargo.lock import list_direct_entries, list_entries

@@ -1,9 +1,9 @@
 """Lists the crates of a repository, and their dependencies."""
 
 import posixpath
-from dataclasses import replace
+from copy import replace
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.toolchains.cargo.manifest import MANIFEST, Declaration, list_declarations
 from bot.toolchains.toolchain import ProjectFiles
 from bot.toolchains.unchecked import Table, as_list, as_table, get_text, parse_toml
@@ -13,8 +13,7 @@ _FOREIGN_FOLDERS = {"vendor", "third_party", "tests", "examples", "fixtures", "t
 """The folders whose crates may have the names of other people's."""
 
 
-@dataclass(frozen=True, slots=True)
-class Crate:
+class Crate(Record):
     """A package of a repository, with what it inherits from its workspace."""
 
     folder: str

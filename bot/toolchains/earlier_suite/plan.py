@@ -3,7 +3,8 @@
 import posixpath
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 
 from bot.toolchains.earlier_suite.build_changes import is_build_extended
 from bot.toolchains.earlier_suite.layout import SOURCE_SUFFIXES, Layout

@@ -3,7 +3,9 @@
 import re
 from collections.abc import Collection, Iterator
 
-from bot.basics.frozen import dataclass, field
+from msgspec import Struct, field
+
+from bot.basics.record import Record
 from bot.toolchains.toolchain import ResolvedPackage
 
 _WORD_PATTERN = re.compile(r'//.*|"(?:[^"\\]|\\.)*"|`[^`]*`|[()]|(?:[^\s()/]|/(?!/))+')
@@ -15,8 +17,7 @@ _DEFAULT_SOURCE = "Go modules"
 """The source of each module that Go finds by its name."""
 
 
-@dataclass(frozen=True, slots=True)
-class Replacement:
+class Replacement(Record):
     """A directive ``replace``."""
 
     module: str
@@ -28,8 +29,7 @@ class Replacement:
     """The version of the other module. It is empty for a folder."""
 
 
-@dataclass(slots=True)
-class ModuleFile:
+class ModuleFile(Struct):
     """The directives of a ``go.mod`` or ``go.work``."""
 
     versions: dict[str, str] = field(default_factory=dict)

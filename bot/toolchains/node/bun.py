@@ -1,7 +1,7 @@
 """The row of bun."""
 
 from collections.abc import Callable
-from dataclasses import replace
+from copy import replace
 
 from bot.toolchains.checks import Check, CheckKind, Proposal
 from bot.toolchains.node.checks import has_node_tests, propose_node_commands

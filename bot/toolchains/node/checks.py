@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
+from copy import replace
 from graphlib import CycleError, TopologicalSorter
 
 from bot.toolchains.checks import Check, CheckKind, Proposal, list_named_checks

@@ -5,7 +5,7 @@ The builds are named only in development dependencies and overrides, which do no
 """
 
 from collections.abc import Callable, Mapping
-from dataclasses import replace
+from copy import replace
 
 from bot.toolchains.node.link_sources import read_all_members
 from bot.toolchains.node.moves import MoveSteps, Targets, apply_edits, format_build_specifier

@@ -4,7 +4,7 @@ import hashlib
 import json
 import re
 from collections.abc import Iterable
-from dataclasses import replace
+from copy import replace
 
 from bot.toolchains.node.specifiers import VERSION_PATTERN, parse_git_specifier, read_folder, read_ref
 from bot.toolchains.toolchain import ResolvedPackage

@@ -3,7 +3,8 @@
 import json
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import asdict
+
+from msgspec.structs import asdict
 
 from bot.toolchains.node.link_builds import plan_build_steps
 from bot.toolchains.node.link_sources import choose_build_registries, list_named_sources

@@ -2,15 +2,14 @@
 
 from collections.abc import Iterable, Mapping, Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.toolchains.node.link_sources import read_all_members
 from bot.toolchains.node.package_json import list_dependencies, read_manifest
 from bot.toolchains.toolchain import StandIn
 from bot.toolchains.unchecked import Table, as_table, get_text
 
 
-@dataclass(frozen=True, slots=True)
-class BuildSteps:
+class BuildSteps(Record):
     """The steps of one build. Each folder is a path from the root of the library's repository."""
 
     install_folder: str

@@ -1,7 +1,7 @@
 """Chooses which pins of a request npm or pnpm moves, and in which way."""
 
 from collections.abc import Callable, Iterable
-from dataclasses import replace
+from copy import replace
 
 from bot.toolchains.node.committed_builds import plan_with_committed_builds
 from bot.toolchains.node.moves import Targets, describe_conflict

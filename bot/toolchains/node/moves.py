@@ -3,9 +3,10 @@
 import json
 import posixpath
 from collections.abc import Iterable, Mapping
-from dataclasses import replace
+from copy import replace
 
-from bot.basics.frozen import dataclass, field
+from msgspec import Struct, field
+
 from bot.basics.vocabulary import PinKind
 from bot.toolchains.node.downloads import format_specifier
 from bot.toolchains.node.link import is_other_series
@@ -38,8 +39,7 @@ Targets = Mapping[str, MoveTarget]
 """The targets of a move, by their package."""
 
 
-@dataclass(slots=True)
-class MoveSteps:
+class MoveSteps(Struct):
     """The commands of a move so far, and the files that they read."""
 
     name: str = "step"

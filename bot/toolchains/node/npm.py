@@ -1,7 +1,7 @@
 """The row of npm."""
 
 from collections.abc import Callable, Collection, Mapping
-from dataclasses import replace
+from copy import replace
 from functools import partial
 from pathlib import PurePath
 

@@ -1,7 +1,7 @@
 """The row of pnpm."""
 
 from collections.abc import Callable, Collection, Mapping, Sequence
-from dataclasses import replace
+from copy import replace
 from functools import partial
 from pathlib import PurePath
 

@@ -5,7 +5,7 @@ from collections.abc import Callable, Collection
 
 import yaml
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.toolchains.node.allowed_builds import split_key
 from bot.toolchains.node.downloads import add_digest, identify_download, is_from_git, rename_package
 from bot.toolchains.node.package_json import SECTIONS, moves_only_in_groups
@@ -17,8 +17,7 @@ LOCK_FILE = "pnpm-lock.yaml"
 _FOLDER_SOURCE = "folder"
 
 
-@dataclass(frozen=True, slots=True)
-class Dependency:
+class Dependency(Record):
     """What a project or a locked package gets under one name."""
 
     dependent: str

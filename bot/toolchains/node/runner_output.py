@@ -3,7 +3,7 @@
 import re
 from collections import defaultdict, deque
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
+from copy import replace
 
 from bot.toolchains.suites.conventions import PrintedResults, RunCounts
 from bot.toolchains.suites.summaries import names_each_failure

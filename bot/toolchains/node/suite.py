@@ -4,7 +4,7 @@ import json
 import posixpath
 import re
 from collections.abc import Collection, Iterable, Iterator
-from dataclasses import replace
+from copy import replace
 from fnmatch import fnmatchcase
 from itertools import takewhile
 

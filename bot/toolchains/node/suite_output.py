@@ -3,7 +3,7 @@
 import json
 import re
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
+from copy import replace
 from functools import partial
 from itertools import pairwise
 from typing import BinaryIO

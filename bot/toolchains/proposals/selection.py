@@ -2,7 +2,8 @@
 
 import posixpath
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from itertools import filterfalse
 
 from bot.toolchains.checks import Check, CheckKind, classify_name

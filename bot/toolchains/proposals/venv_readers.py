@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Collection, Sequence
-from dataclasses import replace
+from copy import replace
 
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.proposals.programs import get_program, unwrap_call

@@ -3,7 +3,9 @@
 import shlex
 from collections.abc import Collection, Mapping, Sequence
 
-from bot.basics.frozen import dataclass, field
+from msgspec import field
+
+from bot.basics.record import Record
 from bot.toolchains.project_command import Command
 
 UNKNOWN = "\ufffd"
@@ -11,8 +13,7 @@ UNKNOWN = "\ufffd"
 _REWRITING_OPTIONS = ("--fix", "--fix-only", "--write", "--write-changes", "--in-place")
 
 
-@dataclass(frozen=True, slots=True)
-class Environment:
+class Environment(Record):
     """Some commands, and what they need."""
 
     commands: tuple[Command, ...] = ()

@@ -4,7 +4,7 @@ import posixpath
 import re
 from collections.abc import Collection, Mapping
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.toolchains.project_command import Command
 from bot.toolchains.python.manifest_edits import changes_only_requirements
 from bot.toolchains.python.requirements import (
@@ -39,8 +39,7 @@ INDEX_SOURCE = "package index"
 """The source of a version in such a file, which does not say where its index is."""
 
 
-@dataclass(frozen=True, slots=True)
-class Export:
+class Export(Record):
     """A file that ecos can have uv write again."""
 
     path: str

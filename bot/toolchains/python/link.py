@@ -2,11 +2,12 @@
 
 import json
 from collections.abc import Collection, Iterable, Mapping
-from dataclasses import asdict
 from importlib import resources
 from itertools import pairwise
 
-from bot.basics.frozen import dataclass
+from msgspec.structs import asdict
+
+from bot.basics.record import Record
 from bot.basics.vocabulary import PinKind
 from bot.toolchains.project_command import Command
 from bot.toolchains.python.link_sources import SourcePlan, list_index_options, list_new_build_requirements, plan_sources
@@ -17,8 +18,7 @@ from bot.toolchains.toolchain import LINKS_FOLDER, Build, Link, LinkRequest, Sta
 _FOLDER = f"{LINKS_FOLDER}/python"
 
 
-@dataclass(frozen=True, slots=True)
-class PythonEnvironment:
+class PythonEnvironment(Record):
     """Where a project's packages are installed."""
 
     python: Command

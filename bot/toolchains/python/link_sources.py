@@ -4,7 +4,8 @@ import posixpath
 from collections.abc import Collection, Iterable, Mapping
 from pathlib import PureWindowsPath
 
-from bot.basics.frozen import dataclass, field
+from msgspec import Struct, field
+
 from bot.basics.vocabulary import PinKind
 from bot.toolchains.python.build_requirements import list_unusual_build_requirements
 from bot.toolchains.python.named_sources import list_named_sources
@@ -15,8 +16,7 @@ from bot.toolchains.toolchain import LinkRequest, ProjectFiles, StandIn
 from bot.toolchains.unchecked import Table, as_list, as_table, get_text, parse_toml
 
 
-@dataclass(slots=True)
-class SourcePlan:
+class SourcePlan(Struct):
     """What becomes of each package that the project or a sibling gives a source."""
 
     sourced: set[str] = field(default_factory=set)

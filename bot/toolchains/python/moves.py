@@ -3,7 +3,7 @@
 import json
 import re
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import replace
+from copy import replace
 from importlib import resources
 from itertools import pairwise
 from pathlib import Path, PurePath

@@ -12,7 +12,7 @@ from urllib.parse import parse_qs
 from packaging import requirements
 from packaging.version import InvalidVersion, Version
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.toolchains.git_addresses import parse_git_address
 from bot.toolchains.unchecked import as_list, as_table, get_text, parse_toml
 
@@ -45,8 +45,7 @@ Span = tuple[int, int]
 """Where a part of a text starts and ends."""
 
 
-@dataclass(frozen=True, slots=True)
-class Requirement:
+class Requirement(Record):
     """A package that a manifest asks for, from a registry or from git."""
 
     name: str

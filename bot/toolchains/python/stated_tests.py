@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator
 from itertools import pairwise
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.toolchains.checks import CheckKind, classify_name
 from bot.toolchains.project_command import Command
 from bot.toolchains.project_folders import is_inside
@@ -38,8 +38,7 @@ _FOREIGN_VARIABLE = re.compile(
 """The variables that concern the tool or the machine, and not the tests. A wrapper would get them outside its box."""
 
 
-@dataclass(frozen=True, slots=True)
-class StatedTests:
+class StatedTests(Record):
     """How a project runs its tests. Each word is safe as an argument, and each group and file exists."""
 
     program: str = ""

@@ -3,7 +3,7 @@
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
+from copy import replace
 from typing import BinaryIO
 
 from bot.toolchains.project_command import Command

@@ -5,7 +5,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, S
 from functools import cache
 from itertools import combinations, islice
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.toolchains.python.environments import UNKNOWN, Environment, add_possible_rewrite, split_words
 from bot.toolchains.python.tox_factors import MACHINE_FACTORS, MAX_NAMES, Variant, decide_condition, list_variants
 from bot.toolchains.suites.settings import parse_ini

@@ -4,7 +4,9 @@ import ast
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import islice, product
 
-from bot.basics.frozen import dataclass, field
+from msgspec import field
+
+from bot.basics.record import Record
 from bot.toolchains.unchecked import Table, as_list, as_table
 
 MAX_NAMES = 200
@@ -13,8 +15,7 @@ MACHINE_FACTORS = ("linux", "darwin", "win32", "cygwin", "x86_64", "amd64", "arm
 _MAX_CONDITION_LENGTH = 300
 
 
-@dataclass(frozen=True, slots=True)
-class Variant:
+class Variant(Record):
     """One environment, and how it came about."""
 
     name: str

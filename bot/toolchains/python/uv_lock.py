@@ -2,10 +2,10 @@
 
 import re
 from collections.abc import Iterable
-from dataclasses import replace
+from copy import replace
 from urllib.parse import parse_qs, unquote
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.toolchains.git_addresses import is_commit_id
 from bot.toolchains.python.requirements import (
     GIT_REF_KEYS,
@@ -26,8 +26,7 @@ _RESOLUTION_KEYS = (
 """The settings that only say how the packages were chosen. None of them can bring in other code."""
 
 
-@dataclass(frozen=True, slots=True)
-class LockedPackage:
+class LockedPackage(Record):
     """One entry of a lock file."""
 
     name: str

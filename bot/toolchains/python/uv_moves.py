@@ -3,7 +3,7 @@
 import json
 import posixpath
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from dataclasses import replace
+from copy import replace
 
 from bot.toolchains.project_command import Command
 from bot.toolchains.python.exports import list_exports

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator
 from fnmatch import fnmatchcase
 from itertools import pairwise
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.toolchains.suites.change import FileRole
 
 WRAPPERS = {
@@ -28,8 +28,7 @@ _FOLDER_VARIABLE = re.compile(r"%~dp0|\$\(dirname [^)\n]{1,40}\)|(?:\$\w+|\$[{(]
 _PROGRAM_ENDING = re.compile(r"(?<=[a-z])(?:\d(?:\.\d+)?)?(?:\.exe|\.cmd|\.bat)?$")
 
 
-@dataclass(frozen=True, slots=True)
-class Call:
+class Call(Record):
     """A program and its arguments, started in a folder of the repository."""
 
     words: tuple[str, ...]
@@ -64,8 +63,7 @@ class Call:
         return Call(self.words, self.locate(folders[-1])) if folders else self
 
 
-@dataclass(frozen=True, slots=True)
-class UsedFiles:
+class UsedFiles(Record):
     """Files that a call uses, or would use if they existed."""
 
     pattern: str
@@ -78,8 +76,7 @@ class UsedFiles:
         return has_name and fnmatchcase(path, self.pattern)
 
 
-@dataclass(frozen=True, slots=True)
-class StartedFile:
+class StartedFile(Record):
     """A file that a call runs as a program."""
 
     path: str
@@ -87,8 +84,7 @@ class StartedFile:
     """The folder in which it runs."""
 
 
-@dataclass(frozen=True, slots=True)
-class ManifestScript:
+class ManifestScript(Record):
     """The scripts of a manifest, or the targets of a Makefile, that a call runs, or would run if they existed."""
 
     manifest: str

@@ -4,7 +4,9 @@ import codecs
 from collections.abc import Collection, Sequence
 from enum import Enum, auto
 
-from bot.basics.frozen import dataclass, field
+from msgspec import field
+
+from bot.basics.record import Record
 from bot.toolchains.project_command import ProjectCommand
 
 
@@ -24,8 +26,7 @@ class FileRole(Enum):
     """It may hold both code and tests."""
 
 
-@dataclass(frozen=True, slots=True)
-class CommitFiles:
+class CommitFiles(Record):
     """The files of one commit. Anybody may have written them, so they may be malformed."""
 
     paths: Collection[str]
@@ -48,8 +49,7 @@ class CommitFiles:
         return text.replace("\r\n", "\n").replace("\r", "\n")
 
 
-@dataclass(frozen=True, slots=True)
-class Change:
+class Change(Record):
     """A commit and its parent."""
 
     before: CommitFiles

@@ -3,14 +3,15 @@
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from typing import BinaryIO
 
-from bot.basics.frozen import dataclass, field
+from msgspec import field
+
+from bot.basics.record import Record
 from bot.toolchains.project_command import Command
 from bot.toolchains.suites.calls import Call, Step
 from bot.toolchains.suites.change import Change, CommitFiles, FileRole
 
 
-@dataclass(frozen=True, slots=True)
-class RunCounts:
+class RunCounts(Record):
     """The numbers of tests in a run."""
 
     passed: int = 0
@@ -19,8 +20,7 @@ class RunCounts:
     """It includes those that were deselected, or expected to fail."""
 
 
-@dataclass(frozen=True, slots=True)
-class RunReport:
+class RunReport(Record):
     """What the output of a run says about its tests."""
 
     counts: RunCounts | None = None
@@ -54,8 +54,7 @@ class RunReport:
         return self.counts is not None and self.counts.passed + self.counts.failed == 0
 
 
-@dataclass(frozen=True, slots=True)
-class PrintedResults:
+class PrintedResults(Record):
     """What the output of a command says about the runs of one test program."""
 
     summaries: Sequence[RunCounts | None] = ()
@@ -68,8 +67,7 @@ class PrintedResults:
     """Whether the program has stopped before its last test."""
 
 
-@dataclass(frozen=True, slots=True)
-class ReportFormat:
+class ReportFormat(Record):
     """The file in which a test program can report each test."""
 
     suffix: str
@@ -82,8 +80,7 @@ class ReportFormat:
     """What follows the path in a name, if paths start at the folder of the settings and not at the command's."""
 
 
-@dataclass(frozen=True, slots=True)
-class OutputReader:
+class OutputReader(Record):
     """Reads the output of one test program, which has no colours and Unix line ends."""
 
     read_output: Callable[[str], PrintedResults]
@@ -116,8 +113,7 @@ Raises ValueError for a malformed text.
 """
 
 
-@dataclass(frozen=True, slots=True)
-class InlineTests:
+class InlineTests(Record):
     """Tests that stand in the files of the code or of its documents."""
 
     are_run: Callable[[CommitFiles, Collection[Call]], bool]
@@ -130,8 +126,7 @@ class InlineTests:
     """
 
 
-@dataclass(frozen=True, slots=True, eq=False)
-class SuiteConventions:
+class SuiteConventions(Record, eq=False):
     """How a language keeps, configures, starts and reports its tests. Patterns match the end of a path."""
 
     source_suffixes: tuple[str, ...] = ()

@@ -4,7 +4,8 @@ from collections.abc import Callable, Mapping
 from typing import BinaryIO, NoReturn
 from xml.parsers import expat
 
-from bot.basics.frozen import dataclass
+from msgspec import Struct
+
 from bot.toolchains.suites.conventions import RunCounts, RunReport
 
 _MAX_DEPTH = 100
@@ -38,8 +39,7 @@ def _refuse_doctype(*_declaration: object) -> NoReturn:
     raise ValueError("the report has a DTD")
 
 
-@dataclass(slots=True)
-class _OpenCase:
+class _OpenCase(Struct):
     name: str
     has_failed: bool = False
     is_skipped: bool = False

@@ -1,7 +1,7 @@
 """Reads the output of Pester 5 and 6. Only its detailed form names the tests that pass."""
 
 import re
-from dataclasses import replace
+from copy import replace
 
 from bot.toolchains.suites.conventions import OutputReader, PrintedResults, RunCounts
 from bot.toolchains.suites.summaries import names_each_failure

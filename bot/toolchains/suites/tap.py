@@ -2,7 +2,8 @@
 
 import re
 
-from bot.basics.frozen import dataclass, field
+from msgspec import Struct, field
+
 from bot.toolchains.suites.conventions import OutputReader, PrintedResults, RunCounts
 
 _POINT = re.compile(r"( *)(not )?ok(?: (\d+))?(?:(?: -)? (?! )(.*))?")
@@ -19,8 +20,7 @@ NODE_SUMMARY = re.compile(
 """The lines with which Node's runner ends, in TAP and in its own format."""
 
 
-@dataclass(slots=True)
-class TapPoint:
+class TapPoint(Struct):
     """The result of one test."""
 
     titles: tuple[str, ...]

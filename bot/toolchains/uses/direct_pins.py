@@ -3,10 +3,10 @@
 import posixpath
 import re
 from collections.abc import Iterator
-from dataclasses import replace
+from copy import replace
 from functools import cache
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import PinKind
 from bot.toolchains.go.row import Go
 from bot.toolchains.go.workspace import MANIFEST, is_module_of, read_file
@@ -41,8 +41,7 @@ _LOCKS_BY_TOOLCHAIN = {
 """The files that may lock what a row has found in a manifest."""
 
 
-@dataclass(frozen=True, slots=True)
-class DirectPin:
+class DirectPin(Record):
     pin: Pin
     folder: str
     """The folder of the project, or of the workspace that locks it."""

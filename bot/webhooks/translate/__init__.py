@@ -3,7 +3,7 @@
 Pure: no clock, no random numbers. It never raises anything but ``Malformed``, whatever the bytes.
 """
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import DeliveryId
 from bot.record.inbound import Inbound
 from bot.record.policy import RepositoryCandidate
@@ -16,8 +16,7 @@ from bot.webhooks.translate.text_collector import TextCollector, Texts
 __all__ = ["EVENTS", "IgnoredDelivery", "Malformed", "Texts", "TranslatedDelivery", "translate"]
 
 
-@dataclass(frozen=True, slots=True)
-class TranslatedDelivery:
+class TranslatedDelivery(Record):
     """A webhook delivery after its translation into ecos's own types."""
 
     inbound: Inbound
@@ -27,8 +26,7 @@ class TranslatedDelivery:
     """The repository of the event, if it has one."""
 
 
-@dataclass(frozen=True, slots=True)
-class IgnoredDelivery:
+class IgnoredDelivery(Record):
     """A valid delivery that ecos does not handle."""
 
     reason: str

@@ -6,7 +6,7 @@ from datetime import datetime
 from functools import partial
 from typing import Any
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Instant, IssueId
 from bot.github.ci import CANCELLED, IS_FAILURE_BY_CONCLUSION, CiApp, find_run_of_job, hash_name, is_own_check
 from bot.github.objects import GitHubCommit, GitHubShape, Id, Sha, to_instant

@@ -1,6 +1,6 @@
 """Translates what people write below an item: comments of its thread, reviews, and comments on lines of a diff."""
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import CommentId, IssueId, ItemKind
 from bot.github.objects import Comment, GitHubItem, parse_review_stance, to_actor, to_instant
 from bot.github.own.question_comment import is_question_or_answer
@@ -12,8 +12,7 @@ from bot.webhooks.translate.shapes import CommentEvent, ReviewCommentEvent, Revi
 from bot.webhooks.translate.text_collector import TextCollector
 
 
-@dataclass(frozen=True, slots=True)
-class _CommentParts:
+class _CommentParts(Record):
     """A ``comment`` of any kind, with the ``item`` that it is on and ecos's id for it."""
 
     item: GitHubItem

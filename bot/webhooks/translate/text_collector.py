@@ -5,7 +5,7 @@ The salts come from a callable.
 
 from collections.abc import Callable
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import DeliveryId, InstallationId, ItemKind, RepoId, RepoName, TextId, UserId
 from bot.github.objects import NOBODY, GitHubItem, GitHubRepository, resolve_visibility, to_actor
 from bot.record.inbound import Actor, ItemSnapshot, RepositorySnapshot, Source
@@ -24,8 +24,7 @@ from bot.webhooks.translate.shapes import (
 )
 
 
-@dataclass(frozen=True, slots=True)
-class Texts:
+class Texts(Record):
     """The callbacks with which the translation of a webhook gives ids to texts, and decides which texts to keep."""
 
     salt: Callable[[], bytes]

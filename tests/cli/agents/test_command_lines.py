@@ -1,6 +1,6 @@
 """A command is shown and typed as one line."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

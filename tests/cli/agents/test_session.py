@@ -6,7 +6,7 @@ import json
 import shlex
 import shutil
 from collections.abc import Awaitable, Callable
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 import pytest

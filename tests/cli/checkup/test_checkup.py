@@ -1,7 +1,7 @@
 """The findings of ``ecos doctor`` for hand-written GitHub responses, settings and policies."""
 
 from collections.abc import Callable, Mapping
-from dataclasses import replace
+from copy import replace
 from datetime import UTC, datetime
 from email.utils import format_datetime
 from typing import Any

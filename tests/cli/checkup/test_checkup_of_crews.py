@@ -3,7 +3,7 @@
 import os
 import re
 import venv
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 import pytest

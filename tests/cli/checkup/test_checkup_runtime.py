@@ -2,7 +2,7 @@
 
 import asyncio
 from contextlib import closing
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 import pytest

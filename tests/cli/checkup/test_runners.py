@@ -1,7 +1,7 @@
 """What ``ecos doctor`` says of runners, on the server and on a runner's machine."""
 
 import asyncio
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

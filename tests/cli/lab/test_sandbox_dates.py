@@ -1,6 +1,6 @@
 """``ecos sandbox`` begins today, and a story's past is as old as it was at the story's first act."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

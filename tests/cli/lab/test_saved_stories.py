@@ -1,6 +1,6 @@
 """Story files with different encodings and YAML spellings load the same, or are rejected with line and cause."""
 
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,7 @@
 """The story ``agents`` passes its audit when visitors take some issues, and the audit detects later tampering."""
 
 import json
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 import pytest

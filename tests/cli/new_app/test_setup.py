@@ -3,7 +3,7 @@
 import io
 import socket
 from collections.abc import Callable, Mapping
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 import httpx2

@@ -1,6 +1,6 @@
 """Collects the messages that ``ecos up`` would send for a simulated bot."""
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.cli.notify.outbox import Outbox
 from bot.cli.notify.record import AddressRecord
 from bot.cli.notify.wording import render_message

@@ -1,6 +1,6 @@
 """Which events give a message, and what it says."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

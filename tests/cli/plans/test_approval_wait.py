@@ -1,6 +1,6 @@
 """A person at a terminal sees the results of the default branches before anything is approved."""
 
-from dataclasses import replace
+from copy import replace
 
 import click
 import pytest

@@ -3,7 +3,7 @@
 import json
 import re
 from contextlib import nullcontext
-from dataclasses import replace
+from copy import replace
 from types import SimpleNamespace
 
 import pytest

@@ -1,7 +1,8 @@
 """A simulated GitHub that respx serves at the real GitHub's address, and the repositories that scan tests read."""
 
 from collections.abc import Callable
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 from functools import cache
 from typing import Any
 

@@ -5,7 +5,7 @@ import io
 import json
 import socket
 import sys
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 import httpx

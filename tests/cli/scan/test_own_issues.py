@@ -1,6 +1,6 @@
 """A scan counts the issues that ecos itself created in the same way as the bot does."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

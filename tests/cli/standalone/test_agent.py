@@ -1,7 +1,7 @@
 """An agent of this machine writes a draft without a bot, within its profile's limits."""
 
 import json
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,7 +1,7 @@
 """``ecos docs`` goes to a running bot only if that serves the issue's repository."""
 
 import asyncio
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 import pytest

@@ -2,7 +2,7 @@
 
 import tarfile
 from contextlib import AsyncExitStack
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

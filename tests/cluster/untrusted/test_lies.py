@@ -3,7 +3,7 @@
 import asyncio
 import hmac
 import operator
-from dataclasses import replace as changed
+from copy import replace as changed
 from functools import partial
 from pathlib import Path
 
@@ -11,7 +11,7 @@ import httpx2
 import pytest
 
 from bot.basics.errors import UserMistake
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import DeliveryId, InstallationId, Instant, RepoName, Term
 from bot.cluster.pbft.runner import PBFT_TOPIC
 from bot.cluster.untrusted.review import ALTERED_REFUSAL, EXECUTOR_ONLY_REFUSAL, NOT_SENT_REFUSAL

@@ -1,7 +1,8 @@
 """Tests that each command is answered exactly once when members stay silent, on purpose or because they crash."""
 
 from collections.abc import Callable
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from pathlib import Path
 
 import pytest

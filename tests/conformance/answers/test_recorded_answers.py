@@ -1,7 +1,7 @@
 """ecos reads the answers that github.com gave to the tests of six client libraries."""
 
 from contextlib import contextmanager
-from dataclasses import replace
+from copy import replace
 from urllib.parse import urlsplit
 
 import pytest

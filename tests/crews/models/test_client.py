@@ -2,7 +2,8 @@
 
 import asyncio
 from base64 import b64encode
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 from pathlib import Path
 
 import httpx

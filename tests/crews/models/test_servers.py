@@ -3,7 +3,7 @@
 import asyncio
 import json
 import re
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 from urllib.parse import urlsplit
 

@@ -1,6 +1,6 @@
 """A planner gets a short task for a sentence, and always learns what ecos does by itself."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,7 +1,8 @@
 """The planner and the critic draft a split in real CrewAI, against a fake provider on loopback."""
 
 import json
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 
 import pytest
 

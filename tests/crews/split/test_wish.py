@@ -1,6 +1,6 @@
 """The planner answers a wish in real CrewAI, against a fake provider on loopback."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

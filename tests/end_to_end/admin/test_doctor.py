@@ -1,6 +1,6 @@
 """``ecos doctor`` with a healthy bot, with a misconfigured bot, and without a running bot."""
 
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 import pytest

@@ -6,7 +6,7 @@ import re
 import shutil
 import socket
 from contextlib import closing
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 from signal import SIGCONT, SIGINT, SIGKILL, SIGSTOP
 

@@ -3,7 +3,7 @@
 import os
 import re
 import subprocess
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 from signal import SIGINT, SIGKILL
 from time import sleep

@@ -1,7 +1,7 @@
 """``ecos demo --replicas``: the leader dies, and the result is the same."""
 
 import re
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 import httpx2

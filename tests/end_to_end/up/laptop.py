@@ -10,7 +10,8 @@ import shutil
 import signal
 import sys
 from contextlib import asynccontextmanager
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 from pathlib import Path
 
 import httpx2

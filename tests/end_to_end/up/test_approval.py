@@ -4,7 +4,7 @@ import json
 import re
 import shutil
 from contextlib import asynccontextmanager
-from dataclasses import replace
+from copy import replace
 from html import unescape
 
 import pytest

@@ -5,7 +5,7 @@ import os
 import re
 import shutil
 import sys
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 import pytest

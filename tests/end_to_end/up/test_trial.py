@@ -1,7 +1,7 @@
 """``ecos doctor --trial`` plays the tutorial, or names the step and the cause of a failure."""
 
 import json
-from dataclasses import replace
+from copy import replace
 from os import defpath, pathsep
 
 import pytest

@@ -1,7 +1,7 @@
 """Hidden markup reaches no agent, planner or crew by any path, unless the user wrote it."""
 
 import json
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """Nora's GitHub account, and an installation of ecos that serves it with her token, in virtual time."""
 
-from dataclasses import replace
+from copy import replace
 from itertools import count
 
 import yaml

@@ -1,6 +1,7 @@
 """Simulates four weeks of ecos on a laptop from a seed, and replays the same acts against a bot that is always on."""
 
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from random import Random
 
 from bot.basics.vocabulary import DAY, FOREVER, HOUR, Instant

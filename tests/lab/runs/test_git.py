@@ -3,7 +3,7 @@
 import asyncio
 import subprocess
 from base64 import b64decode
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 from typing import Any
 

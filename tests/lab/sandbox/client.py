@@ -1,7 +1,8 @@
 """The smallest client of the world: signs JWTs, keeps a token, speaks JSON."""
 
 import json
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 from functools import cache
 from typing import Any
 

@@ -1,7 +1,7 @@
 """What GitHub answers around a merge."""
 
 import json
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """What a demo needs of the sandbox: items with a past, and pages to send visitors to."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

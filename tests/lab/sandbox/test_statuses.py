@@ -1,6 +1,6 @@
 """Commit statuses: what a person's token writes in place of check runs."""
 
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 import pytest

@@ -1,6 +1,6 @@
 """Histories of a log: valid ones made around moments of effect, spoilt ones, and a judge that tries everything."""
 
-from dataclasses import replace
+from copy import replace
 from itertools import combinations, permutations, product
 
 from hypothesis import strategies as st

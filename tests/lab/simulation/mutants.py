@@ -4,7 +4,8 @@ Each names seeds of which one finds it, and the checks that then report. Bugs ab
 """
 
 from collections.abc import Callable, Collection, Iterable
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 import pytest
 

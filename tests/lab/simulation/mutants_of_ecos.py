@@ -4,7 +4,7 @@ Each names seeds of which one finds it, and the promises that then do not hold.
 """
 
 import asyncio
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 from bot.basics.vocabulary import DraftId, Index, Instant, Permission, Term

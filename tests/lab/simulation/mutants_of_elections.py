@@ -1,6 +1,6 @@
 """Bugs in what a member promises, and in how a leader comes about."""
 
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 from bot.basics.vocabulary import Term

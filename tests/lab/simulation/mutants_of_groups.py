@@ -3,11 +3,11 @@ The simulation of all of ecos must find each."""
 
 import asyncio
 from contextlib import suppress
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import replace as changed
+from bot.basics.record import replace as changed
 from bot.basics.vocabulary import ReplicaId
 from bot.cluster.group import changes, founding, member, ownership
 from bot.cluster.group.checkpoints import StateCheckpoints

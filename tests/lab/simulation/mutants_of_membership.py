@@ -1,6 +1,6 @@
 """Bugs in how members change."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import Index
 from bot.consensus.raft import election, leading, reconfiguring

@@ -2,7 +2,7 @@
 
 import inspect
 import textwrap
-from dataclasses import replace
+from copy import replace
 from typing import Any, NamedTuple
 
 import pytest

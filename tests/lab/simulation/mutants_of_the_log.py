@@ -1,6 +1,6 @@
 """Bugs in how the log is copied, committed and applied."""
 
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 from bot.basics.vocabulary import Index

@@ -1,6 +1,6 @@
 """The judge of logs: every way to break a promise is named, and nothing else is found wrong."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 from hypothesis import event, given, settings

@@ -1,6 +1,7 @@
 """The judge of registers: it accepts what some order explains, and nothing else."""
 
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from itertools import permutations
 
 import pytest

@@ -4,7 +4,8 @@ The two equivocate and forget votes without any code for it.
 """
 
 from collections.abc import Collection, Sequence
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from itertools import permutations
 
 from bot.consensus.pbft.options import Options as PbftOptions

@@ -3,7 +3,7 @@
 The requests are counted from the sandbox's journal, not by the pacer.
 """
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

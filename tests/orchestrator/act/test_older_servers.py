@@ -1,7 +1,7 @@
 """If GitHub lacks an endpoint or a feature, or withholds a permission, only the affected function stops working."""
 
 from collections import Counter
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -4,7 +4,7 @@ A write that GitHub refused permanently is retried only after a change that the 
 """
 
 from collections.abc import Callable
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -3,7 +3,7 @@
 A failure names its seed: ``pytest tests/orchestrator/decide/test_rapid_edits.py -k 'seed-17'``.
 """
 
-from dataclasses import replace
+from copy import replace
 from random import Random
 
 import pytest

@@ -1,6 +1,6 @@
 """Reviews and review comments count like issue comments, and are never confused with a comment that has the same id."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
 from bot.orchestrator.jobs import job as types
 from bot.orchestrator.jobs.job import CodeOrigin

@@ -1,6 +1,6 @@
 """Recovering the state from the log: a valid snapshot saves time, and an invalid snapshot is ignored."""
 
-from dataclasses import replace
+from copy import replace
 from hashlib import sha256
 
 import pytest

@@ -1,6 +1,6 @@
 """What ecos keeps between two looks at a large plan equals what it would compute anew."""
 
-from dataclasses import replace
+from copy import replace
 from itertools import product
 
 import pytest

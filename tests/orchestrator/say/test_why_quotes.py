@@ -1,6 +1,6 @@
 """Tests how much of a sentence ``/ecos why`` quotes, and to whom."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import IssueId, Permission, Relation, TextId
 from bot.orchestrator.say.audience import Audience

@@ -1,6 +1,6 @@
 """Builds a simulated GitHub with issues and comments from before ecos was installed."""
 
-from dataclasses import replace
+from copy import replace
 from functools import cache
 
 from bot.basics.persistent_map import Map

@@ -1,6 +1,6 @@
 """Links keep their meaning when repositories and accounts are renamed, transferred, removed and added again."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """Saving accepted commands in a file that the user edits too."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

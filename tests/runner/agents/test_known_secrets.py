@@ -4,7 +4,7 @@ import base64
 import json
 import random
 import string
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,7 +1,7 @@
 """Which variables, secrets, commands and wrapper a program gets, and when it is stopped. No program starts."""
 
 import os
-from dataclasses import replace
+from copy import replace
 from itertools import pairwise
 from pathlib import Path
 

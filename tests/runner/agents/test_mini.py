@@ -1,6 +1,6 @@
 """The shipped profile ``mini`` reads the reports of the real mini-swe-agent."""
 
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,7 @@
 """Profile files, and the commands that are made from them."""
 
 import re
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 from typing import get_args
 

@@ -1,6 +1,6 @@
 """Tests how a copy is compared with its source, and what is written."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -3,7 +3,7 @@
 import asyncio
 import shlex
 from contextlib import aclosing
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """How the tests that a commit has removed are named, and which of them a repair may remove."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

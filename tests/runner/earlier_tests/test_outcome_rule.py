@@ -1,6 +1,6 @@
 """What the runs of the earlier tests say about a commit. The results of those runs are given."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

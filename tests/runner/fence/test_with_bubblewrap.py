@@ -3,7 +3,7 @@
 import asyncio
 import os
 import re
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

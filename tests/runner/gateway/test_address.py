@@ -1,7 +1,7 @@
 """Tests which gateway ecos finds in the operator's settings of an agent."""
 
 import json
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 from typing import Any
 

@@ -2,7 +2,7 @@
 
 import asyncio
 from contextlib import aclosing, asynccontextmanager
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,7 @@
 """What every checkout gets before its set-up, and in which order."""
 
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 
 import pytest
 

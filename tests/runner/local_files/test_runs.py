@@ -3,7 +3,7 @@
 import itertools
 import shutil
 import sys
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -2,7 +2,7 @@
 
 import asyncio
 from contextlib import asynccontextmanager, nullcontext
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import RepoName
 from bot.features.agents.looks.asking import look_at

@@ -1,7 +1,7 @@
 """``--repository`` chooses by what a runner finds in the files, from a comment and from the terminal."""
 
 import asyncio
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

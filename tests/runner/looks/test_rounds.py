@@ -1,6 +1,6 @@
 """The rounds of an order, with a runner that really looks and pushes."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,7 +1,8 @@
 """Lets the bot read the simulated GitHub without HTTP, which would take much of a run's time."""
 
 import asyncio
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from bot.github.port import GitHub
 from bot.lab.demo.run import DemoRun

@@ -10,7 +10,7 @@ import re
 import time
 from collections import Counter
 from contextlib import suppress
-from dataclasses import replace
+from copy import replace
 from functools import partial
 from random import Random
 

@@ -3,7 +3,7 @@
 import asyncio
 import json
 from contextlib import asynccontextmanager, nullcontext
-from dataclasses import replace
+from copy import replace
 from unittest.mock import patch
 
 from msgspec import structs

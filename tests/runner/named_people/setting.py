@@ -1,6 +1,7 @@
 """The people of two public repositories, and whom the runner's user has named among them."""
 
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from bot.basics.vocabulary import Permission, RepoName, Visibility
 from bot.lab.runs.lab import OWNER, USER, shop

@@ -4,7 +4,7 @@ No command runs for a text or a commit that a named person has neither written n
 refused says so, and runs after one action of a named person. Somebody who works alone is never asked.
 """
 
-from dataclasses import replace
+from copy import replace
 from random import Random
 
 import pytest

@@ -1,6 +1,6 @@
 """A bot on virtual time, whose runner is played by the test. It has no git, so it cannot tell who has pushed."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 from msgspec import structs

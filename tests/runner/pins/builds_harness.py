@@ -1,7 +1,7 @@
 """Tests an app beside its siblings as the runner does, with repositories in folders and without a bot."""
 
 import os
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 from types import SimpleNamespace
 

@@ -5,7 +5,7 @@ import json
 import os
 import shutil
 import tarfile
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

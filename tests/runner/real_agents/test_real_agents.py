@@ -6,7 +6,7 @@ import os
 import shlex
 import shutil
 import socket
-from dataclasses import replace
+from copy import replace
 from importlib.util import find_spec
 from pathlib import Path
 

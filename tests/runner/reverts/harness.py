@@ -1,7 +1,8 @@
 """A merged plan in which ``shop/web`` has moved its pin of ``shop/api``, with the runner that takes it back."""
 
 from contextlib import asynccontextmanager
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 
 from bot.features.agents.reverts.operations import FOLLOW_REVERT, LIST_REVERT, REQUEST_REVERT
 from bot.features.agents.reverts.tools.arguments import FollowRevert, ListRevert, RequestRevert

@@ -1,7 +1,7 @@
 """One repository with a person's pull requests, and the runner that takes them back."""
 
 from contextlib import asynccontextmanager
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import RepoName
 from bot.lab.runs.lab import USER, shop

@@ -3,7 +3,7 @@
 import asyncio
 import json
 import shlex
-from dataclasses import replace
+from copy import replace
 
 from bot.lab.runs.lab import PROFILE
 from bot.runner.agents.profiles import AgentLaunchProfile

@@ -1,7 +1,7 @@
 """Runs whole attempts with a scripted agent, reviewer, bot and workspace. No program starts."""
 
 from contextlib import nullcontext
-from dataclasses import replace
+from copy import replace
 from types import SimpleNamespace
 
 import pytest

@@ -1,6 +1,6 @@
 """When a trivial task is tried, and which failures of an agent it excuses."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

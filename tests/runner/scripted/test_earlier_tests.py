@@ -1,6 +1,6 @@
 """Against which earlier tests an attempt's commit is held, and which warnings it ends."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

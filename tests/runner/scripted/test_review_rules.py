@@ -1,7 +1,7 @@
 """Which work is reviewed, which mend is pushed, and which review is published with it."""
 
 import asyncio
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

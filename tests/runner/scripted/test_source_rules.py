@@ -1,7 +1,7 @@
 """A project's own installer does not run after the check of its libraries' sources has failed."""
 
 from contextlib import nullcontext
-from dataclasses import replace
+from copy import replace
 from types import SimpleNamespace
 from unittest.mock import AsyncMock
 

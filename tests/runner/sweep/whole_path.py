@@ -2,7 +2,7 @@
 
 import asyncio
 from contextlib import aclosing
-from dataclasses import replace
+from copy import replace
 from unittest.mock import patch
 
 from bot.basics.vocabulary import PinStage

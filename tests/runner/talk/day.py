@@ -7,7 +7,8 @@ import asyncio
 import json
 import sys
 import time
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from itertools import count
 from random import Random
 

@@ -1,7 +1,7 @@
 """Whenever people talk and whatever agents do, no word and no file is lost, and no remark costs a second start."""
 
 import re
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """Proposals that work only with unmerged files make no other issue wait. Git and the programs are real."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

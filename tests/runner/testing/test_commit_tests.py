@@ -1,7 +1,7 @@
 """How the endings of the set-up and test commands become the result of a commit. No program starts."""
 
 from contextlib import nullcontext
-from dataclasses import replace
+from copy import replace
 from types import SimpleNamespace
 
 import pytest

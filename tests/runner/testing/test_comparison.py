@@ -1,6 +1,6 @@
 """What passed must still pass: the pure rules that compare two runs, and that combine two tries."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """Which commands that fail on both sides leave a gap, and which tests are the same on both."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,7 +1,7 @@
 """Under which conditions a remembered result takes the place of a run."""
 
 import time
-from dataclasses import replace
+from copy import replace
 from types import SimpleNamespace
 
 import pytest

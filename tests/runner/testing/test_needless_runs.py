@@ -1,7 +1,7 @@
 """Commands that could tell nothing new are not run, with real git and a real shell."""
 
 import os
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """What is published, and with which verdict, where no command can check the work. Git and the programs are real."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,7 +1,7 @@
 """How real profiles and the agents' own settings decide the variables of a job. No program starts."""
 
 import json
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,7 +1,7 @@
 """Which variables real programs get in a runner's work, with real git and a simulated GitHub."""
 
 import json
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

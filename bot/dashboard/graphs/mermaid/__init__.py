@@ -4,7 +4,7 @@ It supports a small part of the language. ``ecos graph`` and the sandbox's pages
 Everything is escaped, and there are no style attributes, as a strict content security policy requires.
 """
 
-from dataclasses import replace
+from copy import replace
 from functools import lru_cache
 
 from markupsafe import escape

@@ -4,7 +4,8 @@ All sizes are limited. Colours are accepted only as hexadecimal numbers or plain
 """
 
 import re
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 from html import unescape
 from typing import Literal
 

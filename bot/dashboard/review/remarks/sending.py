@@ -2,7 +2,8 @@
 
 import asyncio
 from collections import defaultdict
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 
 from bot.basics.errors import Outage, UserMistake
 from bot.basics.vocabulary import IssueId, Permission, UserId

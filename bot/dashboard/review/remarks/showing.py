@@ -3,7 +3,8 @@
 import asyncio
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import IssueId, Permission

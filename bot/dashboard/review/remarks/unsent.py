@@ -6,7 +6,8 @@ its own page: it undoes nothing that another tab did, and posting it twice does 
 
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from typing import Annotated
 
 import msgspec

@@ -2,7 +2,6 @@
 
 from typing import ClassVar
 
-from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, Permission
 from bot.commands.command import Command
 from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
@@ -25,7 +24,6 @@ from bot.text.templates import MessageTemplates
 TEXTS = MessageTemplates(__file__)
 
 
-@dataclass(frozen=True, slots=True)
 class ApproveText(Command):
     """The command ``/ecos approve-text``, which vouches for the title and body of the thread's item."""
 

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Collection, Iterator, Sequence
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.features.agents.batches.copy_names import parse_source
 from bot.features.agents.batches.order_block import parse_order_block
@@ -25,8 +25,7 @@ from bot.state.visibility import may_show_code
 _COPY_VERSION = re.compile(r"[0-9a-f]{0,64}")
 
 
-@dataclass(frozen=True, slots=True)
-class ProposedOrder:
+class ProposedOrder(Record):
     """What a proposal asks to have repeated."""
 
     period: RepeatPeriod

@@ -2,7 +2,7 @@
 
 import re
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.text.bot_address import is_hidden_character
 
 MAX_PATH_CHARS = 500
@@ -10,8 +10,7 @@ _SOURCE = re.compile(r"(?!\w:[\\/])(?P<repository>[\w.-]+(?:/[\w.-]+)?):(?P<path
 """One letter before a colon and a slash is a drive of Windows, and no repository."""
 
 
-@dataclass(frozen=True, slots=True)
-class WrittenSource:
+class WrittenSource(Record):
     """The source of a copy, as a person or a proposal names it."""
 
     repository: str

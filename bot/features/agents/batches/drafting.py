@@ -1,7 +1,7 @@
 """Makes the look that ``/ecos split --look`` or ``--copy`` asks for, within the rights of the person who asks."""
 
 from collections.abc import Sequence
-from dataclasses import replace
+from copy import replace
 from functools import partial
 
 from bot.basics.errors import Outage

@@ -1,7 +1,8 @@
 """Makes the one entry of a split without planning: the plan's own words, for each chosen repository. Pure."""
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 
 from bot.basics.vocabulary import RepoId
 from bot.crews.brief import Brief

@@ -1,6 +1,6 @@
 """Renders the block in which a proposal asks for its script or copy to be repeated, and reads it back. Pure."""
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Language
 from bot.features.agents.proposals.comment import split_lines_and_code_blocks
 from bot.text.escape import format_code_block
@@ -12,8 +12,7 @@ _FIELD_NAMES = {
 _FRENCH_PERIODS = {"day": "jour", "week": "semaine"}
 
 
-@dataclass(frozen=True, slots=True)
-class WrittenOrder:
+class WrittenOrder(Record):
     """An order as the text of a proposal shows it. People may have edited each value."""
 
     period: str

@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from operator import attrgetter
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import RepoId
 from bot.features.plans.drafts.proposal_check import find_text_flaw
 from bot.orchestrator.say.audience import Audience
@@ -23,8 +23,7 @@ _GIT_HEADER = re.compile(r"index [0-9a-f]+\.\.")
 _STARTS_OF_INVISIBLE_MARKUP = re.compile(r"(?<=<)(?=[!?])|(?<=\])(?=:)|(?<=\[\])(?=\()")
 
 
-@dataclass(frozen=True, slots=True)
-class Survey:
+class Survey(Record):
     """What a script or a copy would do in the repositories that were chosen for it."""
 
     look: Look

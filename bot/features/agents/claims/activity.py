@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, IssueRef, ItemKind, ItemState, Relation
 from bot.features.agents.claims.capacity import list_capacity_keys
 from bot.features.agents.claims.facts import (

@@ -6,7 +6,7 @@ A comment carries no claim token, since its author is known.
 from collections.abc import Iterator
 from typing import Any
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Duration, IssueId, Permission, RepoId
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import format_duration_argument, format_label_options
@@ -59,7 +59,6 @@ from bot.work.status_inputs import find_items_to_read_for_status
 from bot.work.stops import find_stopped_plan
 
 
-@dataclass(frozen=True, slots=True)
 class Ready(Command):
     """The command ``/ecos ready``, which lists the issues that can be started."""
 
@@ -68,7 +67,6 @@ class Ready(Command):
     without: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
 class Claim(Command):
     """The command ``/ecos claim``, which takes an issue or renews the claim on it."""
 
@@ -76,21 +74,18 @@ class Claim(Command):
     duration: Duration | None = None
 
 
-@dataclass(frozen=True, slots=True)
 class Release(Command):
     """The command ``/ecos release``, which gives up the claim on an issue."""
 
     target: ItemMention | None = None
 
 
-@dataclass(frozen=True, slots=True)
 class Done(Command):
     """The command ``/ecos done``, which says that a claimed issue is finished."""
 
     target: ItemMention | None = None
 
 
-@dataclass(frozen=True, slots=True)
 class Agent(Command):
     """The command ``/ecos agent``, which gives or withdraws consent that an agent acts with the speaker's rights."""
 

@@ -2,7 +2,7 @@
 
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Duration, Index, Instant, IssueId, Relation, TextId
 from bot.features.agents.claims.capacity import note_new_claim
 from bot.features.agents.claims.hold_facts import settle_last_question
@@ -35,8 +35,7 @@ from bot.state.tables import FeatureTable
 from bot.text.skills import hash_label_as_skill
 
 
-@dataclass(frozen=True, slots=True)
-class WorkerNote:
+class WorkerNote(Record):
     """A note that a worker has left at an issue."""
 
     by: ClaimHolder

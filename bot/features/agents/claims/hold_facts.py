@@ -2,7 +2,7 @@
 
 from typing import ClassVar
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import CommentId, Index, Instant, IssueId, RepoId, TextId
 from bot.record.action import Reply
 from bot.record.detail import FeatureDetail

@@ -2,7 +2,7 @@
 
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Duration, Index, Instant, IssueId, RepoId, TextId
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
@@ -30,8 +30,7 @@ class DiscoveryRelation(StrEnum):
     RELATED = "related"
 
 
-@dataclass(frozen=True, slots=True)
-class DiscoveryPlacement:
+class DiscoveryPlacement(Record):
     """Says where a newly discovered issue goes, and how it is linked."""
 
     repo: RepoId

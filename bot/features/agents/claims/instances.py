@@ -1,6 +1,6 @@
 """Moves a claim to the instance of its agent that uses its token, as when work goes on in a new worktree."""
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.features.agents.claims.facts import ClaimRenewed
 from bot.features.agents.claims.inbounds import WorkCalled

@@ -7,7 +7,7 @@ issue a worker is shown first.
 from collections.abc import Iterator
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import AssignmentAlgorithm, Index, Instant, IssueId, RepoId
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
@@ -28,8 +28,7 @@ ALL_WORK = IssueId(RepoId(0), 0)
 """The id that stands in for a plan when all work is meant."""
 
 
-@dataclass(frozen=True, slots=True)
-class Offer:
+class Offer(Record):
     """The offer of an issue to one worker, which lasts until the time ``until``."""
 
     worker: str
@@ -37,8 +36,7 @@ class Offer:
     until: Instant
 
 
-@dataclass(frozen=True, slots=True)
-class AppliedAssignment:
+class AppliedAssignment(Record):
     """One assignment that was applied with ``--apply``, whose offers are kept up to date until the time ``until``."""
 
     algorithm: AssignmentAlgorithm

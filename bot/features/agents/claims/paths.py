@@ -7,7 +7,7 @@ issue.
 from collections.abc import Iterator, Sequence
 from hashlib import sha256
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Index, IssueId, TextId
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
@@ -24,8 +24,7 @@ DIGEST_CHARS_PER_SEGMENT = 8
 """The number of characters that each segment of a path contributes to the path's digest."""
 
 
-@dataclass(frozen=True, slots=True)
-class ClaimPaths:
+class ClaimPaths(Record):
     """The file paths that the holder of one claim changes."""
 
     token: Index

@@ -6,7 +6,7 @@ https://docs.github.com/rest/issues/assignees
 """
 
 from collections.abc import Iterator
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import Instant, IssueId
 from bot.features.agents.claims.hold_facts import FinishPosted

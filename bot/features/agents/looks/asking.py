@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 
 from bot.basics.errors import UserMistake
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import RepoId
 from bot.orchestrator.jobs.job import Job
 from bot.orchestrator.jobs.posted import ListRequests, PostedJob

@@ -3,7 +3,7 @@
 from collections.abc import Callable
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, Permission, RepoId, TextId
 from bot.features.agents.looks.asking import LookFailed, look_at
 from bot.features.agents.orders import choice

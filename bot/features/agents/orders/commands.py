@@ -1,6 +1,5 @@
 """Parses and carries out the command ``/ecos orders``."""
 
-from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Permission
 from bot.commands.arguments import ArgumentParser, ArgumentSlot
 from bot.commands.canonical import format_item_argument
@@ -27,7 +26,6 @@ from bot.text.mentions import ItemMention
 END_OPTION = "end"
 
 
-@dataclass(frozen=True, slots=True)
 class Orders(Command):
     """The command ``/ecos orders``, which lists the orders, or ends one."""
 

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId, RepoId
 from bot.features.agents.orders.schedule import compute_due_time, compute_retry_time
 from bot.features.agents.proposals.facts import SPLITS, Split

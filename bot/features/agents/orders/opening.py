@@ -1,8 +1,7 @@
 """Opens the master issue of a round on GitHub, exactly once."""
 
-from dataclasses import replace
+from copy import replace
 
-from bot.basics import frozen
 from bot.basics.vocabulary import DraftId, Index, Instant, IssueId
 from bot.features.agents.orders.choice import build_round_mark
 from bot.features.agents.orders.texts import TEXTS
@@ -64,8 +63,8 @@ def _record_master_issue(branch: State, pending: PendingAction, done: Done, inde
     if (found := _find_order(action, branch)) is not None:
         plan, order = found
         assert order.new_round is not None
-        new_round = frozen.replace(order.new_round, master=master)
-        ORDERS.put(branch, plan, frozen.replace(order, new_round=new_round), index)
+        new_round = replace(order.new_round, master=master)
+        ORDERS.put(branch, plan, replace(order, new_round=new_round), index)
 
 
 RECEIPT = ReceiptHandler(OpenRound, _record_master_issue)

@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, Language, RepoId
 from bot.crews.brief import Brief
 from bot.crews.proposal import MAX_PROPOSED_TITLE_LENGTH
@@ -20,8 +20,7 @@ from bot.text.plain import to_plain_line
 ENTRY_KEY = "N1"
 
 
-@dataclass(frozen=True, slots=True)
-class RoundWords:
+class RoundWords(Record):
     """The title and body of each issue of a round."""
 
     title: str

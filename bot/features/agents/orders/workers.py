@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import DAY, HOUR, Instant, IssueId
 from bot.features.agents.orders.attempt import RoundAttempt
 from bot.features.agents.orders.facts import RoundOpened, RoundTried

@@ -3,14 +3,13 @@
 The terminal imports this module, so it imports nothing of the state.
 """
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.features.agents.split.choice.selectors import LeftOutRepositories
 
 MAX_LOOK_SECONDS = 3_600
 
 
-@dataclass(frozen=True, slots=True)
-class PlanText:
+class PlanText(Record):
     """The title and text with which a master issue shows a plan file."""
 
     title: str
@@ -32,8 +31,7 @@ class PlanText:
         return self.file_text or self.text
 
 
-@dataclass(frozen=True, slots=True)
-class FileNamed:
+class FileNamed(Record):
     """Identifies a plan file, either in a repository or on the terminal's machine."""
 
     path: str
@@ -49,8 +47,7 @@ class FileNamed:
     """The value of ``--agent``."""
 
 
-@dataclass(frozen=True, slots=True)
-class MasterIssuePreview:
+class MasterIssuePreview(Record):
     """Describes the master issue that would be written in ``repository`` for a plan file."""
 
     repository: str
@@ -65,16 +62,14 @@ class MasterIssuePreview:
     """Who could then read a text that they cannot read in the file: ``everybody``, ``others``, or None for nobody."""
 
 
-@dataclass(frozen=True, slots=True)
-class FileConfirmed:
+class FileConfirmed(Record):
     """The operator's confirmation that ``file`` may be written as ``preview`` showed it."""
 
     file: FileNamed
     preview: MasterIssuePreview
 
 
-@dataclass(frozen=True, slots=True)
-class TypedPlan:
+class TypedPlan(Record):
     """A sentence or a plan that a person has typed or pasted."""
 
     text: str
@@ -99,8 +94,7 @@ class TypedPlan:
         return MAX_LOOK_SECONDS
 
 
-@dataclass(frozen=True, slots=True)
-class LookReport:
+class LookReport(Record):
     """What a script or a copy would change, for the operator."""
 
     text: str
@@ -110,8 +104,7 @@ class LookReport:
     has_changes: bool
 
 
-@dataclass(frozen=True, slots=True)
-class TypedPlanPreview:
+class TypedPlanPreview(Record):
     """Describes the master issue that would be written for a typed plan."""
 
     title: str
@@ -155,16 +148,14 @@ class TypedPlanPreview:
         return f"{self.version} {self.repositories} {self.is_public} {self.is_plan} {self.is_batch}"
 
 
-@dataclass(frozen=True, slots=True)
-class TypedPlanAnswer:
+class TypedPlanAnswer(Record):
     """The preview of a typed plan, or else why the person must name its repositories."""
 
     preview: TypedPlanPreview | None
     problem: str = ""
 
 
-@dataclass(frozen=True, slots=True)
-class TypedPlanConfirmed:
+class TypedPlanConfirmed(Record):
     """The operator's confirmation that ``plan`` may be written as ``preview`` showed it."""
 
     plan: TypedPlan

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator
 from pathlib import PurePosixPath
 from urllib.parse import quote
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, ItemState, RepoId, TextId
 from bot.features.agents.plan_files.arguments import PlanText
 from bot.features.agents.plan_files.defusing import defuse_markdown
@@ -32,8 +32,7 @@ MAX_REPOSITORY_NAME_CHARS = 140
 """The longest ``OWNER/NAME`` that GitHub allows."""
 
 
-@dataclass(frozen=True, slots=True)
-class PlanFile:
+class PlanFile(Record):
     """A plan file that was read in order to make or update a master issue."""
 
     plan: PlanText
@@ -58,8 +57,7 @@ class PlanFile:
         return make_file_key(self.target, self.home, name)
 
 
-@dataclass(frozen=True, slots=True)
-class MasterIssue:
+class MasterIssue(Record):
     """A master issue that ecos opened for a plan file, with the mark that names the file."""
 
     item: IssueId

@@ -2,7 +2,7 @@
 
 from collections.abc import Collection, Sequence
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import RepoId, Visibility
 from bot.features.agents.batches.surveying import may_survey
 from bot.features.agents.plan_files.arguments import TypedPlan
@@ -38,8 +38,7 @@ _REFUSAL_REASONS = {
 }
 
 
-@dataclass(frozen=True, slots=True)
-class Placement:
+class Placement(Record):
     """Where the master issue and the work of a typed plan go."""
 
     repos: tuple[RepoId, ...]

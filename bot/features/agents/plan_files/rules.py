@@ -1,7 +1,7 @@
 """Decides that the master issue of a file is opened or updated, and opens it exactly once."""
 
 from collections.abc import Iterator
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 from bot.basics.vocabulary import Index, Instant, IssueId, TextId

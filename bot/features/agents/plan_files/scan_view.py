@@ -4,7 +4,7 @@ A scan cannot tell which account is the user's bot, so it goes by the marks in t
 why none of this enters the log, which a server may continue later.
 """
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import ItemKind, Permission, Relation
 from bot.features.agents.split.origin import find_origin_plan, parse_split_origin
 from bot.features.agents.split.recognition import build_part_found, list_part_facts

@@ -1,7 +1,7 @@
 """Turns a typed sentence or a pasted plan into the title and text of its master issue, or refuses it. Pure."""
 
 import re
-from dataclasses import replace
+from copy import replace
 
 from bot.features.agents.plan_files.arguments import PlanText
 from bot.features.agents.plan_files.defusing import defuse_title

@@ -7,7 +7,7 @@ words are code, in which nothing is markup, a mention or a reference, and they a
 import re
 from collections.abc import Iterator, Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Language
 from bot.crews.proposal import Passage
 from bot.record.looks import COPY_PROFILE
@@ -56,8 +56,7 @@ _ANSWERS = {"yes": True, "oui": True, "no": False, "non": False}
 """The values that the field ``manual`` can have."""
 
 
-@dataclass(frozen=True, slots=True)
-class WrittenIssue:
+class WrittenIssue(Record):
     """An issue as the text of a proposal shows it."""
 
     key: str
@@ -86,8 +85,7 @@ class WrittenIssue:
         return COPY_PROFILE if self.copy else self.script
 
 
-@dataclass(frozen=True, slots=True)
-class WrittenDependency:
+class WrittenDependency(Record):
     """A checklist line of a proposal that asks for a dependency of an existing issue."""
 
     key: str
@@ -106,8 +104,7 @@ class WrittenDependency:
         return self.is_well_formed and "#" not in self.items[1]
 
 
-@dataclass(frozen=True, slots=True)
-class Read:
+class Read(Record):
     """The issues that were parsed from the text of a split's proposal."""
 
     issues: tuple[WrittenIssue, ...]

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterator, Sequence
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import DraftId, Index, Instant, IssueId, Relation, RepoId, TextId
 from bot.crews.proposal import Passage
 from bot.features.agents.proposals.entry_dependencies import select_awaited_repos
@@ -24,8 +24,7 @@ from bot.state.model import State
 from bot.state.tables import FeatureTable, prefer_new_item_row
 
 
-@dataclass(frozen=True, slots=True)
-class SplitPart:
+class SplitPart(Record):
     """One issue of an approved split. Its title and body are in the proposal, under ``entry``."""
 
     key: str
@@ -73,16 +72,14 @@ def list_awaited_parts(part: SplitPart, parts: Sequence[SplitPart]) -> Iterator[
         yield from (needed[repo] for repo in select_awaited_repos(part.repo, own, [*needed]))
 
 
-@dataclass(frozen=True, slots=True)
-class NewDependency:
+class NewDependency(Record):
     """An approved dependency between two issues that the plan had already. ``key`` names it in the proposal."""
 
     key: str
     link: Link
 
 
-@dataclass(frozen=True, slots=True)
-class Split:
+class Split(Record):
     """The last approved split of a plan, and how far its issues have been filed or closed."""
 
     draft: DraftId

@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId
 
 
@@ -38,8 +38,7 @@ class ProposalFlaw(StrEnum):
     """The issue names a passage that the plan does not have."""
 
 
-@dataclass(frozen=True, slots=True)
-class ProposalProblem:
+class ProposalProblem(Record):
     """A flaw that was found in a proposal. It contains no words of a model."""
 
     key: str

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Sequence
 from itertools import groupby
 from typing import ClassVar
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import DraftId, IssueId, RepoId
 from bot.crews.proposal import (
     MAX_PROPOSED_BODY_LENGTH,
@@ -30,8 +30,7 @@ from bot.work.texts import describe_left_out
 TEXTS = MessageTemplates(__file__)
 
 
-@dataclass(frozen=True, slots=True)
-class SplitMistake:
+class SplitMistake(Record):
     """One reason why the proposal of a split cannot be approved."""
 
     key: str

@@ -1,9 +1,9 @@
 """Defines a proposal that has passed verification, and how an issue is taken out of it."""
 
 from collections.abc import Sequence
-from dataclasses import replace
+from copy import replace
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import FactId, IssueId, RepoId
 from bot.crews.proposal import (
     LeftOut,
@@ -15,8 +15,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.state.visibility import may_readers_know
 
 
-@dataclass(frozen=True, slots=True)
-class CheckedIssue:
+class CheckedIssue(Record):
     """A proposed issue that has passed verification, and may be filed in ``repo``."""
 
     issue: ProposedIssue
@@ -35,8 +34,7 @@ class CheckedIssue:
         return self.repo, *self.further_repos
 
 
-@dataclass(frozen=True, slots=True)
-class VerifiedProposal:
+class VerifiedProposal(Record):
     """The result of verifying a proposal: the issues that may be filed, what is left out, and the problems."""
 
     issues: tuple[CheckedIssue, ...]

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from itertools import count
 from typing import ClassVar
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, ItemKind, ItemState, Permission, RepoId
 from bot.commands.arguments import ArgumentParser, ArgumentSlot
 from bot.commands.canonical import format_item_argument as item_words
@@ -97,7 +97,6 @@ ASKED_KEY_PREFIX = "asked:"
 """Begins the key of a request that this command has made."""
 
 
-@dataclass(frozen=True, slots=True)
 class Repair(Command):
     """The command ``/ecos repair``, which asks an agent to work on a pull request."""
 

@@ -5,7 +5,7 @@ Polling runs no command of an edit, so this is its only way to the agent.
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
 from bot.commands.remarks import Remark
 from bot.features.agents.claims.of_repairs.facts import RepairNoted

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping
 
 from bot.api.attributed_text import TextOrigin
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, Language, RepoId
 from bot.features.pulls.merging.findings.listing import MergeScope, PlanObjection, list_findings
 from bot.features.pulls.merging.predicting.prediction import pin_stored_pull

@@ -5,7 +5,7 @@ An answer grants an agent run the same time and money again. Lifting a hold does
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Instant, IssueId
 from bot.features.agents.claims.facts import LapsesCleared, has_lapses
 from bot.features.agents.claims.hold_facts import QuestionAnswered, QuestionSettled, StopLifted

@@ -1,6 +1,6 @@
 """Posts a remark from the review page on GitHub, as a quotation that is no command and mentions nobody."""
 
-from dataclasses import replace
+from copy import replace
 from functools import partial
 
 from bot.basics.vocabulary import IssueId

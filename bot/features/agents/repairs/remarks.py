@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import IssueId, Permission
 from bot.features.agents.repairs.commands import RepairRefused, admit_request, list_request_read_keys
 from bot.features.agents.repairs.persons_pulls import PushRefused, find_request_obstacle, gather_sighting
@@ -33,8 +33,7 @@ from bot.state.feature_tables.repairs import (
 from bot.state.model import State
 
 
-@dataclass(frozen=True, slots=True)
-class SentRemark:
+class SentRemark(Record):
     words: Span
     place: LinePlace | None
     issue: IssueId | None

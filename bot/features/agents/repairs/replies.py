@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import HOUR, Instant, IssueId, TextId
 from bot.features.agents.claims.facts import ClaimRenewed, ClaimStaged
 from bot.features.agents.claims.of_repairs.facts import RepairNoted, RepairsRecounted

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import CommentId, Instant, IssueId, ItemKind, Permission
 from bot.features.agents.claims.inbounds import ClaimDue, WorkCalled
 from bot.features.agents.claims.of_repairs.counting import build_count_facts, reset_count_for_request

@@ -1,6 +1,5 @@
 """Parses and carries out the command ``/ecos revert``."""
 
-from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Permission
 from bot.commands.arguments import ArgumentParser, ArgumentSlot
 from bot.commands.canonical import CanonicalWords, format_item_argument
@@ -34,7 +33,6 @@ from bot.record.snapshots import Actor
 from bot.text.mentions import ItemMention
 
 
-@dataclass(frozen=True, slots=True)
 class Revert(Command):
     """The command ``/ecos revert``, which lists what it would take back, and with ``--yes`` does that."""
 

@@ -3,7 +3,7 @@
 from enum import StrEnum
 from hashlib import sha256
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import DraftId, Index, Instant, IssueId, RepoId
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.detail import FeatureDetail
@@ -46,16 +46,14 @@ class StayReason(StrEnum):
     """Its repository can get no issue, or no pull request."""
 
 
-@dataclass(frozen=True, slots=True)
-class StayingPull:
+class StayingPull(Record):
     pull: IssueId
     reason: StayReason
     revert: IssueId | None = None
     """The issue or the person's pull request that takes it back, or has done so."""
 
 
-@dataclass(frozen=True, slots=True)
-class RepositoryRevert:
+class RepositoryRevert(Record):
     """What a revert takes back in ``repo``."""
 
     repo: RepoId
@@ -112,8 +110,7 @@ class RevertStage(StrEnum):
     NOT_OPENED = "not-opened"
 
 
-@dataclass(frozen=True, slots=True)
-class RevertPlan:
+class RevertPlan(Record):
     """A confirmed revert, until its issues exist."""
 
     by: Actor

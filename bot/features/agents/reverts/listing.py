@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Collection, Sequence
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, IssueRef, ItemState, RepoId
 from bot.features.agents.proposals.names import can_file_issues
 from bot.features.agents.reverts import reverted_work

@@ -7,7 +7,7 @@ from collections.abc import Collection, Sequence
 from contextlib import suppress
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.features.pulls.merging.remote.remote_repository import MergeablePull, RemoteRepository
 from bot.github import reader
 from bot.github.files import comparison
@@ -26,8 +26,7 @@ class _Tag(GitHubShape):
     commit: CommitId
 
 
-@dataclass(frozen=True, slots=True)
-class FoundNames:
+class FoundNames(Record):
     """The commits or the tags that are known to have some work."""
 
     names: frozenset[str]

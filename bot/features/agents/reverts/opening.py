@@ -1,8 +1,7 @@
 """Opens the master issue of a revert on GitHub, exactly once."""
 
-from dataclasses import replace
+from copy import replace
 
-from bot.basics import frozen
 from bot.basics.vocabulary import DraftId, Index, Instant, IssueId
 from bot.crews.proposal import MAX_PROPOSED_TITLE_LENGTH
 from bot.features.agents.reverts.facts import REVERT_PLANS, RevertPlan
@@ -69,7 +68,7 @@ def _record_master_issue(branch: State, pending: PendingAction, done: Done, inde
     TRACKED_MASTERS.put(branch, master, True, index)
     if found := _find_revert(action, branch):
         item, revert = found
-        REVERT_PLANS.put(branch, item, frozen.replace(revert, master=master), index)
+        REVERT_PLANS.put(branch, item, replace(revert, master=master), index)
 
 
 RECEIPT = ReceiptHandler(OpenRevert, _record_master_issue)

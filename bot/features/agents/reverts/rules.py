@@ -2,7 +2,7 @@
 
 from collections.abc import Collection, Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, Permission
 from bot.features.agents.proposals.facts import SplitApproved, SplitPart, hide_local_login
 from bot.features.agents.reverts.facts import (

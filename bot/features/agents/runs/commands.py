@@ -5,7 +5,6 @@ Runners then stay away from the issue until ``/ecos release``.
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, Permission
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import format_item_argument as item_words
@@ -45,7 +44,6 @@ from bot.text.mentions import ItemMention
 from bot.work.status import can_work_go_on
 
 
-@dataclass(frozen=True, slots=True)
 class Stop(Command):
     """The command ``/ecos stop``, which ends a runner's work on an issue."""
 

@@ -1,6 +1,6 @@
 """Defines the calls that runners make, the facts that these calls produce, and how the facts change the state."""
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId, TextId
 from bot.features.agents.claims.of_repairs.counting import count_failed_repairs
 from bot.features.agents.runs.fault_backoff import apply_base_result, update_backoffs, update_pause

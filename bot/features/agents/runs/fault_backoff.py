@@ -4,7 +4,7 @@ This module does no IO.
 """
 
 from bot.basics.backoff import compute_backoff
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Duration, Instant, IssueId, RepoId
 from bot.record.clients import BASE_FAULTS, MACHINE_FAULTS, PROFILE_FAULTS, AgentAttemptEnding
 from bot.state.feature_tables.accounts import ProfileAccount, ProfilePause, RunnerBackoff

@@ -5,7 +5,7 @@ The brief shows one line for each of these faults, and ``ecos run status`` says 
 
 from collections.abc import Collection, Iterator
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId, RepoId
 from bot.record.clients import BASE_FAULTS, NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS, get_profile_account
@@ -24,8 +24,7 @@ The repository is ``None`` if all repositories wait.
 """
 
 
-@dataclass(frozen=True, slots=True)
-class FaultOccurrence:
+class FaultOccurrence(Record):
     """An attempt of a runner in which a fault showed up."""
 
     item: IssueId

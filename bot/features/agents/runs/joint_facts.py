@@ -1,6 +1,6 @@
 """Defines the facts about joint runs and delivered commits, and how these facts change the state."""
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId, TextId
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.inbound import FeatureInbound

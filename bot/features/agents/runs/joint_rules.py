@@ -6,7 +6,7 @@ In a joint run, the issues of a plan share one pull request per repository. This
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Instant, IssueId, ItemState, RepoId
 from bot.features.agents.claims.of_repairs.facts import RepairNoted
 from bot.features.agents.runs.branches import build_joint_branch_name

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.features.agents.claims.of_repairs.facts import RepairNoted
 from bot.features.agents.runs.joint_rules import build_retest_request

@@ -1,6 +1,6 @@
 """Defines the calls and facts about pushes whose attempt may not report its success, and how they change the state."""
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import DAY, Index, Instant, IssueId
 from bot.features.agents.runs.facts import is_newly_opened
 from bot.orchestrator.say.log_text import LogDescription

@@ -6,7 +6,7 @@ attempt would have recorded. Until then the issue is free, and the next attempt 
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, ItemState
 from bot.features.agents.claims.of_repairs import rules as repairs
 from bot.features.agents.claims.of_repairs.facts import RepairNoted

@@ -5,7 +5,7 @@ The request itself starts nothing: a runner takes the issue later. This module d
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Index, Instant, IssueId, TextId
 from bot.features.agents.claims.messages import WorkRefusalReason, WorkRefused
 from bot.features.agents.proposals.facts import SPLITS
@@ -28,8 +28,7 @@ from bot.state.model import State
 from bot.work.status import is_open_issue_in_served_repo
 
 
-@dataclass(frozen=True, slots=True)
-class ShownText:
+class ShownText(Record):
     """The version of an issue's title and body that a person has read."""
 
     title: TextId

@@ -1,6 +1,6 @@
 """Defines and folds the kinds about runners that only the logs of earlier releases have. Pure."""
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.inbound import FeatureInbound
@@ -25,8 +25,7 @@ class PushAnnounced(FeatureInbound):
     result: CommitResult
 
 
-@dataclass(frozen=True, slots=True)
-class ReadingBooking:
+class ReadingBooking(Record):
     token: str
     most_time: int
     most_cost: int | None
@@ -43,8 +42,7 @@ class ReadingBooked(Fact):
     charge: Usage = Usage()
 
 
-@dataclass(frozen=True, slots=True)
-class PlanReviewBooking:
+class PlanReviewBooking(Record):
     plan: IssueId
     author: str
     review: Booking

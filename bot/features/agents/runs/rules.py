@@ -5,7 +5,7 @@ One decision covers the claim, the limits and the attempt together. This module 
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import HOUR, Index, Instant, IssueId
 from bot.features.agents.claims.facts import ClaimEnded, ClaimRenewed, End
 from bot.features.agents.claims.hold_facts import QuestionAsked, QuestionPosted

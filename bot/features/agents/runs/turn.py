@@ -2,7 +2,7 @@
 
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId
 from bot.state.feature_tables.consent import RequestWait
 
@@ -156,8 +156,7 @@ _MOVER_BY_CAUSE = {
 DAILY_LIMITS = (TurnCause.DAILY_ATTEMPTS, TurnCause.DAILY_MINUTES, TurnCause.DAILY_DOLLARS)
 
 
-@dataclass(frozen=True, slots=True)
-class Turn:
+class Turn(Record):
     """The next move at one open issue or pull request."""
 
     item: IssueId

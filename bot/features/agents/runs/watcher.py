@@ -1,6 +1,6 @@
 """Ends the attempts whose runner has disappeared, and charges their time and cost."""
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Instant
 from bot.features.agents.claims.expiry import MIN_SCAN_INTERVAL, STARTUP_GRACE_PERIOD
 from bot.features.agents.claims.pull_lookup import fetch_pull_from_github

@@ -3,7 +3,6 @@
 import re
 from typing import Any
 
-from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Permission
 from bot.commands.arguments import ArgumentParser, ArgumentSlot, suggest_similar_word
 from bot.commands.canonical import CanonicalWords, format_reference, format_remark_argument
@@ -32,7 +31,6 @@ _SESSION_ID_PATTERN = re.compile(r"[0-9a-f]{8}")
 _QUOTED_TEXT_PATTERN = re.compile(r"""["“”„«'‘’]\s*(.*?)\s*["“”»'’]""")
 
 
-@dataclass(frozen=True, slots=True)
 class Session(Command):
     """The parsed command `/ecos session`. The values of its options are kept as they were typed."""
 

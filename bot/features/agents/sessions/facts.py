@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from itertools import takewhile
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId, TextId
 from bot.record.kind import Fact, kind
 from bot.record.session import NoteConsistencyStrategy, NoteKind, SessionId, YjsRangeErasure

@@ -2,7 +2,7 @@
 
 from hashlib import sha256
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, Permission
 from bot.commands.arguments import ArgumentSlot
 from bot.features.agents.sessions.commands import CREATE_VERB, NOTE_VERBS, READ_ONLY_VERBS, Session

@@ -4,7 +4,8 @@ import asyncio
 from collections import Counter
 from collections.abc import Collection
 from contextlib import suppress
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 from functools import partial
 
 from starlette.responses import PlainTextResponse

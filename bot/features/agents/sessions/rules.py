@@ -3,7 +3,7 @@
 The callers (comments, agents and the terminal) check the rights.
 """
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Instant
 from bot.features.agents.sessions.facts import SessionClosed, SessionErased, SessionJoined, SessionNoted, SessionOpened
 from bot.features.agents.sessions.inbounds import SessionCalled, SessionVerb

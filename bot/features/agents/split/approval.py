@@ -2,7 +2,7 @@
 
 from collections.abc import Collection, Iterator, Mapping
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import DraftId, IssueId, RepoId, TextId, UserId
 from bot.crews.brief import Brief
 from bot.crews.proposal import Proposal, ProposedIssue

@@ -1,7 +1,7 @@
 """Renders the proposal of a split without planning, with what a look has found and the order to repeat it. Pure."""
 
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.crews.brief import Brief

@@ -2,7 +2,7 @@
 
 from bot.api.attributed_text import TextTrustChecker
 from bot.api.comments import Send, fetch_thread
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId
 from bot.messaging.events.formats import format_timestamp
 from bot.text.credential_files import mask_credentials
@@ -18,15 +18,13 @@ _COMMENT_OVERHEAD_CHARS = 60
 """The code points that are counted for a comment's author and date."""
 
 
-@dataclass(frozen=True, slots=True)
-class PlanComment:
+class PlanComment(Record):
     by: str
     at: str
     text: str
 
 
-@dataclass(frozen=True, slots=True)
-class PlanComments:
+class PlanComments(Record):
     """The comments under a plan that its planner gets."""
 
     comments: tuple[PlanComment, ...] = ()

@@ -3,7 +3,7 @@
 A planner works on an issue, so the issue must exist before the planner can tell that all is done.
 """
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import IssueId, ItemState
 from bot.crews.proposal import LeftOutKind

@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Callable
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Duration, Instant, IssueId
 from bot.features.agents.split.writes import FilePart
 from bot.github.limits import format_end_of_wait
@@ -15,8 +15,7 @@ SHORTEST_TOLD_FILING = Duration(15_000)
 """A filing that ends sooner is not worth a sentence."""
 
 
-@dataclass(frozen=True, slots=True)
-class Filing:
+class Filing(Record):
     """The issues that ecos has yet to file."""
 
     count: int

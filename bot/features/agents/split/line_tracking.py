@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from difflib import SequenceMatcher
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId, TextId
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision

@@ -8,13 +8,13 @@ answers.
 from collections import defaultdict
 from collections.abc import Collection, Container, Iterable, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import replace
+from copy import replace
 from functools import partial
 from typing import Any
 
 from bot.api.attributed_text import TextTrustChecker
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import FactId, InstallationId, Instant, IssueId, ItemState, Permission, RepoId, TextId
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, PlanLineKind, TheoryFact, WorkFact
 from bot.crews.proposal import (
@@ -105,8 +105,7 @@ _PLANNER_ADVICE = {
 """What the planner is told to do about each flaw. People read the texts of the proposal's comment instead."""
 
 
-@dataclass(frozen=True, slots=True)
-class PlanSurroundings:
+class PlanSurroundings(Record):
     """What an agent gets in place of the crew's tools."""
 
     destinations: Mapping[RepoId, tuple[str, str]]

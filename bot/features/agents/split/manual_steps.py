@@ -5,7 +5,7 @@ marks as manual for an agent's work.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import replace
+from copy import replace
 from itertools import count
 
 from bot.basics.vocabulary import FactId

@@ -7,7 +7,7 @@ line.
 import re
 from collections.abc import Iterable
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, IssueRef, RepoId, RepoName
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH
 from bot.github.writes.marker import hash_text, strip_marker
@@ -25,8 +25,7 @@ _HIDDEN_DETAILS = re.compile(
 )
 
 
-@dataclass(frozen=True, slots=True)
-class SplitOrigin:
+class SplitOrigin(Record):
     """What the end of a filed issue says about the split that it comes from."""
 
     plan: IssueRef

@@ -5,9 +5,9 @@ A wrong path drops no issue. The planner is told, and ecos marks what stays miss
 
 import re
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
+from copy import replace
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.crews.proposal import LeftOut, LeftOutKind, Proposal, ProposedIssue
 from bot.crews.split.due_steps import Remark
 from bot.github.files.tree import FileTree
@@ -33,8 +33,7 @@ _EXTENSION = compile_lazily(r"\.[A-Za-z]\w{0,9}$")
 _HOST_NAME = compile_lazily(r"[\w.-]+\.(?:com|org|net|io|dev)/")
 
 
-@dataclass(frozen=True, slots=True)
-class CheckedPaths:
+class CheckedPaths(Record):
     """The result of checking the paths in a proposal against the repositories' files."""
 
     proposal: Proposal
@@ -68,8 +67,7 @@ def check_paths(proposal: Proposal, trees: Mapping[str, FileTree], mark: str) ->
     return CheckedPaths(checked, tuple(checker.remarks))
 
 
-@dataclass(frozen=True, slots=True)
-class _PathChecker:
+class _PathChecker(Record):
     """Corrects the paths in the parts of one proposal, and collects remarks for the planner."""
 
     trees: Mapping[str, FileTree]

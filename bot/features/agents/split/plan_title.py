@@ -3,7 +3,8 @@
 The master issue exists before a planner reads it, so it begins with a part of the sentence as its title.
 """
 
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from bot.basics.vocabulary import IssueId, TextId
 from bot.features.agents.proposals.comment import parse_plan_title

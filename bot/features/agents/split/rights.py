@@ -3,7 +3,7 @@
 from collections.abc import Container, Sequence
 from http import HTTPStatus
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Permission, RepoId, UserId
 from bot.features.plans.drafts.inbounds import DraftJudged
 from bot.github import reader
@@ -16,8 +16,7 @@ from bot.record.inbound import DashboardCommandSubmitted
 MAX_TRIES = 3
 
 
-@dataclass(frozen=True, slots=True)
-class WriteRights:
+class WriteRights(Record):
     by: UserId
     writable: tuple[RepoId, ...]
     failing: tuple[RepoId, ...] = ()

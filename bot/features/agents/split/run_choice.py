@@ -2,7 +2,7 @@
 
 from collections.abc import Collection
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.features.agents.proposals.texts import SplitMistake
 from bot.record.snapshots import Actor
@@ -13,8 +13,7 @@ from bot.work.runnable import list_issues_to_run
 from bot.work.status import build_work_for_readers
 
 
-@dataclass(frozen=True, slots=True)
-class RunOptions:
+class RunOptions(Record):
     """What the choice of a joint run depends on. It is gathered, since a decision sees only a part of the state."""
 
     is_together_by_default: bool = False

@@ -1,7 +1,7 @@
 """Runs the crew or the agent of a split, from the request to the proposal."""
 
 from collections.abc import Callable
-from dataclasses import replace
+from copy import replace
 from functools import partial
 
 from bot.basics.vocabulary import DraftId, IssueId

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Container, Iterator, Sequence
-from dataclasses import replace
+from copy import replace
 
 from bot.crews.brief import Brief
 from bot.crews.proposal import ProposedIssue

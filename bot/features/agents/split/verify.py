@@ -7,9 +7,9 @@ plan's readers may not see has the same flaw as one that does not exist.
 import re
 from collections import Counter
 from collections.abc import Callable, Container, Iterator, Mapping, Sequence
-from dataclasses import replace
+from copy import replace
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import RepoId
 from bot.crews.brief import Brief
 from bot.crews.proposal import (
@@ -61,8 +61,7 @@ _SKILL = compile_lazily(r"\w[\w+#.-]{0,29}")
 _LIST_ITEM = compile_lazily(r"^[ \t]*(?:[-+*]|[0-9]+[.)])[ \t]+\S", re.MULTILINE)
 
 
-@dataclass(frozen=True, slots=True)
-class LookupResults:
+class LookupResults(Record):
     """What the planner's lookups have found out that the state does not know."""
 
     repos_without_issues: frozenset[RepoId] = frozenset()

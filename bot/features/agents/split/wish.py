@@ -4,7 +4,7 @@ If the wish revises an earlier proposal, the planner also gets that proposal wit
 """
 
 from collections.abc import Mapping
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import FactId
 from bot.crews import due_steps, strict_json

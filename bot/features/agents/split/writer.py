@@ -1,7 +1,8 @@
 """Renders the text of a split proposal: from a crew's answer, or else with one issue for each open unit."""
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from itertools import chain
 
 from bot.basics.vocabulary import FactId, IssueId, RepoId

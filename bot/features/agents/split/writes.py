@@ -5,11 +5,11 @@ All writes for one plan are done in order.
 
 import re
 from collections.abc import Callable
-from dataclasses import replace
+from copy import replace
 from functools import partial
 from typing import Any
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import DraftId, Index, Instant, IssueId, Language, RepoId
 from bot.features.agents.proposals import comment
 from bot.features.agents.proposals.facts import (
@@ -109,8 +109,7 @@ class PartClosed(WriteOutcomeDetail):
     """Records that ecos closed an issue of a split as not planned."""
 
 
-@dataclass(frozen=True, slots=True)
-class IssueAsFiled:
+class IssueAsFiled(Record):
     """An issue as ecos created it, for detecting whether somebody has changed it since."""
 
     number: int
@@ -119,7 +118,6 @@ class IssueAsFiled:
     """All labels that ecos may have given the issue, case-folded."""
 
 
-@dataclass(frozen=True, slots=True)
 class NewPart(NewIssue):
     """An issue to create for a split, with the means to detect that GitHub has it already."""
 

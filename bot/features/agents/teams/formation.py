@@ -7,8 +7,10 @@ docs/dev/teams.md.
 
 import math
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import astuple, replace
+from copy import replace
 from itertools import accumulate
+
+from msgspec.structs import astuple
 
 from bot.basics.errors import UserMistake
 from bot.features.agents.teams.model import AssignableTask, AssignableWorker, Distances, Team, TeamCriteria, TeamGoal

@@ -4,13 +4,14 @@ from collections.abc import Mapping
 from enum import StrEnum
 from typing import Annotated, TypedDict
 
+from msgspec import field
+
 from bot.api.arguments import CommandLineOption
-from bot.basics.frozen import dataclass, field
+from bot.basics.record import Record
 from bot.basics.vocabulary import AssignmentAlgorithm
 
 
-@dataclass(frozen=True, slots=True)
-class AssignableWorker:
+class AssignableWorker(Record):
     """An agent or a person to whom tasks can be assigned."""
 
     name: str
@@ -24,8 +25,7 @@ class AssignableWorker:
     """How many tasks the worker already has."""
 
 
-@dataclass(frozen=True, slots=True)
-class AssignableTask:
+class AssignableTask(Record):
     """A piece of work that can be assigned to a worker."""
 
     name: str
@@ -47,8 +47,7 @@ It is enough to give the distances of neighbours, since longer paths are compute
 """
 
 
-@dataclass(frozen=True, slots=True)
-class TeamScoreWeights:
+class TeamScoreWeights(Record):
     """The weights of the terms in a team's score."""
 
     diversity: float = 0.8
@@ -69,8 +68,7 @@ class TeamGoal(StrEnum):
     """Choose the team with the best score when diversity is ignored."""
 
 
-@dataclass(frozen=True, slots=True)
-class TeamCriteria:
+class TeamCriteria(Record):
     """The goal, size and weights by which a team is formed."""
 
     mix: TeamGoal = TeamGoal.DIVERSE
@@ -79,8 +77,7 @@ class TeamCriteria:
     weights: TeamScoreWeights = TeamScoreWeights()
 
 
-@dataclass(frozen=True, slots=True)
-class Team:
+class Team(Record):
     """The team that was formed, with the skills that it covers, its score, and how close to optimal it is.
 
     Each required skill is in exactly one of ``covered``, ``uncovered`` and ``missing``.
@@ -124,8 +121,7 @@ class UnassignedReason(StrEnum):
     NO_CAPACITY = "no-capacity"
 
 
-@dataclass(frozen=True, slots=True)
-class Match:
+class Match(Record):
     """A task and the worker that it is assigned to, with their fit from 0 to 1."""
 
     task: str
@@ -133,16 +129,14 @@ class Match:
     fit: float
 
 
-@dataclass(frozen=True, slots=True)
-class UnassignedTask:
+class UnassignedTask(Record):
     """A task that got no worker, with the reason."""
 
     task: str
     reason: UnassignedReason
 
 
-@dataclass(frozen=True, slots=True)
-class AssignmentResult:
+class AssignmentResult(Record):
     """The result of assigning tasks to workers. The tasks are listed in the order of their rank."""
 
     matches: tuple[Match, ...]
@@ -153,16 +147,14 @@ class AssignmentResult:
     """Why ``algorithm`` is not the one that was asked for, in one line for the operator."""
 
 
-@dataclass(frozen=True, slots=True)
-class FormTeam:
+class FormTeam(Record):
     """The arguments of the operation ``team.form``."""
 
     wanted: TeamCriteria = TeamCriteria()
     issue: str | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class AssignTasks:
+class AssignTasks(Record):
     """The arguments of the operation ``team.assign``."""
 
     algorithm: AssignmentAlgorithm = AssignmentAlgorithm.HUNGARIAN
@@ -170,8 +162,7 @@ class AssignTasks:
     apply: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class ProfileChange:
+class ProfileChange(Record):
     """A change of a worker's skills or capacity on the roster. A field that is None keeps its current value.
 
     A skill may have a level, as in ``docs=2``.

@@ -5,11 +5,13 @@
 import asyncio
 from collections import Counter
 
+from msgspec import field
+
 from bot.api.arguments import NameArguments
 from bot.api.caller import Caller, build_caller
 from bot.api.calls import Calls
 from bot.basics.errors import UserMistake
-from bot.basics.frozen import dataclass, field, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Permission
 from bot.config.profiles import parse_capacity, parse_skills, split_skill_and_level
 from bot.config.values import quote_for_error
@@ -25,8 +27,7 @@ from bot.state.feature_tables.agents import PROFILES, build_roster
 from bot.state.feature_tables.claims import find_issues_given_back
 
 
-@dataclass(frozen=True, slots=True)
-class WorkerRoster:
+class WorkerRoster(Record):
     """The agents and people that work can be assigned to, and the handlers that list and change their profiles."""
 
     calls: Calls

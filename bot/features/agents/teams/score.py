@@ -8,15 +8,14 @@ from heapq import heappop, heappush
 from operator import add
 
 from bot.basics.errors import UserMistake
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.features.agents.teams.fit import MAX_FIT, compute_fit_matrix, scale_skill_levels, validate_and_sort_input
 from bot.features.agents.teams.model import AssignableTask, AssignableWorker, Distances, TeamScoreWeights
 
 MAX_REPOSITORIES = 200
 
 
-@dataclass(frozen=True, slots=True)
-class CandidateGroup:
+class CandidateGroup(Record):
     """A possible team, with the running totals from which its score is computed."""
 
     members: tuple[int, ...]

@@ -3,9 +3,11 @@
 import asyncio
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import asdict, replace
+from copy import replace
 from functools import partial
 from hashlib import sha256
+
+from msgspec.structs import asdict
 
 from bot.api.arguments import JsonObject
 from bot.api.caller import Caller

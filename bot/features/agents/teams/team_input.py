@@ -5,7 +5,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from functools import cache
 from itertools import groupby
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.features.agents.claims.barriers import collect_required_skills, collect_roster_skills, find_policy_barrier
 from bot.features.agents.claims.offers import ALL_WORK, OFFERS, get_offered_worker
@@ -24,8 +24,7 @@ from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel, build_work_for_readers, is_open_issue_in_served_repo
 
 
-@dataclass(frozen=True, slots=True)
-class RosterCandidate:
+class RosterCandidate(Record):
     """A worker on the roster, with the repositories that it may see and work in."""
 
     profile: WorkerSkillProfile

@@ -4,6 +4,8 @@ import asyncio
 from collections.abc import Awaitable, Callable, Iterable, Sequence
 from typing import cast
 
+from msgspec import Struct, field
+
 from bot.api.arguments import JsonObject
 from bot.api.attributed_text import AttributedTextRow
 from bot.api.caller import Caller
@@ -11,7 +13,6 @@ from bot.api.calls import Calls
 from bot.api.comments import ListedComment, fetch_thread
 from bot.api.remarks import has_words_for_thread
 from bot.api.result_truncation import truncate_result
-from bot.basics.frozen import dataclass, field
 from bot.basics.vocabulary import Instant, IssueId, ItemKind, Relation
 from bot.features.agents.claims.facts import NOTES
 from bot.features.agents.claims.full_texts import read_full_text
@@ -63,8 +64,7 @@ It notes what it leaves out in its last argument.
 """
 
 
-@dataclass(slots=True)
-class _ContextCollector:
+class _ContextCollector(Struct):
     """Builds the entries of a ``context`` result, and keeps track of what is untrusted or left out."""
 
     caller: Caller

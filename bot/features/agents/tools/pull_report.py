@@ -5,15 +5,17 @@ The texts come from GitHub, not from the log.
 
 import asyncio
 from collections.abc import Sequence
-from dataclasses import replace
+from copy import replace
 from typing import TypedDict
+
+from msgspec import Struct, field
 
 from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
 from bot.api.comments import find_edit_time, get_comment_id, is_worth_reading
 from bot.api.remarks import ThreadReader, strip_remarks_for_others
 from bot.api.result_truncation import truncate_result
-from bot.basics.frozen import dataclass, field
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId, IssueRef, ItemKind, ItemState
 from bot.features.agents.repairs.evidence import add_comment_location, describe_failed_checks, shorten_hunks
 from bot.features.agents.tools.comment_handover import CommentHandover
@@ -58,8 +60,7 @@ class FeedbackLists(TypedDict):
     reviews: list[ReviewRow]
 
 
-@dataclass(slots=True)
-class Report:
+class Report(Struct):
     """The details, failed checks and reviews that were collected about some pull requests."""
 
     pulls: list[PullDetails] = field(default_factory=list)
@@ -89,8 +90,7 @@ class Report:
         return {"failed_checks": checks, "reviews": self.reviews}
 
 
-@dataclass(frozen=True, slots=True)
-class _PullFeedback:
+class _PullFeedback(Record):
     """What GitHub shows about one pull request: its mergeability, failed checks, reviews and comments."""
 
     pull: MergeablePull | None = None

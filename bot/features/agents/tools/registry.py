@@ -4,7 +4,7 @@ from bot.api.arguments import NameArguments
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.basics.errors import UserMistake
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.config.values import quote_for_error
 from bot.features.agents.claims.inbounds import AgentChanged
 from bot.messaging.access import RepositoryAccess
@@ -21,8 +21,7 @@ from bot.state.feature_tables.agents import (
 )
 
 
-@dataclass(frozen=True, slots=True)
-class AgentRegistry:
+class AgentRegistry(Record):
     """The handlers of ``ecos agent``, which add, list and revoke agents."""
 
     calls: Calls

@@ -11,7 +11,7 @@ from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.api.staleness import STALE_REASON
 from bot.basics.errors import UserMistake
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Duration, Index, IssueId, Relation
 from bot.features.agents.claims.barriers import WorkBarred
 from bot.features.agents.claims.capacity import list_claims_out_of_reach

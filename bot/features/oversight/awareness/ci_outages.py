@@ -7,7 +7,7 @@ whose rerun was refused come first.
 from collections import defaultdict
 from collections.abc import Hashable, Iterable, Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.oversight.awareness.open_work import OpenWork
 from bot.features.oversight.awareness.signal import AwarenessRuleId, AwarenessSignal

@@ -2,7 +2,6 @@
 
 from collections.abc import Iterable
 
-from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import FOREVER, Duration, Instant, IssueId, Permission, RepoId
 from bot.commands.arguments import (
     ArgumentParser,
@@ -36,7 +35,6 @@ from bot.text.escape import MAX_QUOTE_CHARS
 from bot.text.mentions import ItemMention
 
 
-@dataclass(frozen=True, slots=True)
 class Silence(Command):
     """The command ``/ecos silence``, which hides the signals of one rule for an item."""
 
@@ -47,7 +45,6 @@ class Silence(Command):
     """How long the silence lasts, or ``None`` for good."""
 
 
-@dataclass(frozen=True, slots=True)
 class Unsilence(Command):
     """The command ``/ecos unsilence``, which ends the silence of one rule for an item."""
 
@@ -55,12 +52,10 @@ class Unsilence(Command):
     target: ItemMention | None = None
 
 
-@dataclass(frozen=True, slots=True)
 class Silenced(Command):
     """The command ``/ecos silenced``, which lists the rules and items that are silenced."""
 
 
-@dataclass(frozen=True, slots=True)
 class Digest(Command):
     """The command ``/ecos digest``, which starts or stops the weekly digest in an item's thread."""
 

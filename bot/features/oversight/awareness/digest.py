@@ -5,7 +5,7 @@ One decision both writes a digest and plans the next, so each digest is written 
 
 from functools import partial
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import DAY, HOUR, Instant, IssueId, ItemState
 from bot.features.oversight.awareness.concerns import WEEK
 from bot.features.oversight.awareness.facts import DIGESTS_FOR_CHANGED_PLANS, DigestDue, DigestPlanned

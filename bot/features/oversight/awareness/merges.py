@@ -3,7 +3,7 @@
 from collections import defaultdict
 from collections.abc import Collection, Iterator
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId, Language
 from bot.features.oversight.awareness.ranking import TEXTS
 from bot.features.pulls.merging.harms import is_visible, list_visible_landings
@@ -14,8 +14,7 @@ from bot.state.feature_tables.merges import find_merge_request, list_pulls_await
 from bot.text.templates import Markdown
 
 
-@dataclass(frozen=True, slots=True)
-class HalfMerge:
+class HalfMerge(Record):
     """A plan of which some pull requests are merged, while others that were to follow them have stopped."""
 
     plan: IssueId

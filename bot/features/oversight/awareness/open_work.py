@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from functools import cached_property
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, RepoId
 from bot.features.agents.runs.faults import FaultOccurrence, find_runner_faults
 from bot.orchestrator.say.audience import Audience
@@ -29,8 +29,7 @@ UsualClosingDays = Mapping[tuple[RepoId, ItemKind], int]
 """The days within which most items are closed, by repository and kind of item."""
 
 
-@dataclass(frozen=True, slots=True)
-class RelatedItems:
+class RelatedItems(Record):
     """The items that are directly related to one item, by the kind of relation."""
 
     blockers: tuple[IssueId, ...] = ()

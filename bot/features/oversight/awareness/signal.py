@@ -5,7 +5,7 @@
 
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId
 from bot.state.tables import FeatureTable, prefer_new_item_row
 
@@ -83,8 +83,7 @@ Where a sentence lists items, the first figure is the number of these items.
 """
 
 
-@dataclass(frozen=True, slots=True)
-class AwarenessSignal:
+class AwarenessSignal(Record):
     """A result of an awareness rule: ``rule`` applies to ``item``."""
 
     rule: AwarenessRuleId
@@ -99,8 +98,7 @@ class AwarenessSignal:
     """The number of open items that the signal affects."""
 
 
-@dataclass(frozen=True, slots=True)
-class BriefLine:
+class BriefLine(Record):
     """One line of the brief, which reports one signal."""
 
     signal: AwarenessSignal
@@ -108,8 +106,7 @@ class BriefLine:
     """The number of further signals of the same rule that have no line of their own."""
 
 
-@dataclass(frozen=True, slots=True)
-class RuleSilence:
+class RuleSilence(Record):
     """Records that somebody has silenced an awareness rule at an item until a given time."""
 
     rule: AwarenessRuleId

@@ -6,7 +6,7 @@ Only the items that an entry wrote, and those that they affect, are checked.
 from collections.abc import Iterator
 from typing import Any, Self
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId
 from bot.record.entry import CommittedEntry
 from bot.record.link import Link
@@ -24,8 +24,7 @@ from bot.work.ranking import is_in_backlog
 from bot.work.status import WorkModel, build_work_for_readers
 
 
-@dataclass(frozen=True, slots=True)
-class MeasuredStatus:
+class MeasuredStatus(Record):
     """The status of an issue, reduced to what the performance metrics need."""
 
     ready: bool = False

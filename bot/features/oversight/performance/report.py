@@ -6,7 +6,7 @@ from statistics import median
 from typing import Literal
 
 from bot.basics.errors import UserMistake
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import HOUR, IssueId
 from bot.features.oversight.performance.samples import Sample, SampleCollector
 from bot.features.oversight.performance.slots import list_work_of_plan
@@ -24,8 +24,7 @@ MetricValues = dict[str, float | None]
 """The value of each metric by its name. ``None`` means that there is no data."""
 
 
-@dataclass(frozen=True, slots=True)
-class PerformanceMetric:
+class PerformanceMetric(Record):
     """A performance metric: its name, its definition for users, its unit, and the function that computes it."""
 
     name: str
@@ -174,8 +173,7 @@ def parse_metric_names(text: str) -> list[PerformanceMetric]:
     return [metric for metric in ALL_METRICS if any(metric in METRICS_BY_NAME[name] for name in names)]
 
 
-@dataclass(frozen=True, slots=True)
-class Report:
+class Report(Record):
     """The values of the performance metrics for each worker, for each team and in total."""
 
     workers: dict[str, MetricValues]

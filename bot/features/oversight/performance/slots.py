@@ -5,7 +5,8 @@ it.
 """
 
 from collections.abc import Collection, Iterable, Iterator
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 
 from bot.basics.vocabulary import Index, Instant, IssueId, ItemState, RepoId, UserId
 from bot.features.agents.runs.turn import TurnCause

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.record.plain import from_plain, to_plain
 from bot.runner_api.preflight import Problem
 from bot.runner_api.preflight_jobs import MachineCheckInput, MachineReport

@@ -1,12 +1,11 @@
 """Defines what a server tells ``ecos doctor`` about its runners, its planner and its right to merge."""
 
 from bot.api.rpc.versions import Client
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.runner_api.preflight import PreflightObstacle
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class RunnerSetup:
+class RunnerSetup(Record, kw_only=True):
     """What a server has for the work of agents."""
 
     connected_agents: tuple[str, ...]
@@ -23,8 +22,7 @@ class RunnerSetup:
     may_have_model: bool
 
 
-@dataclass(frozen=True, slots=True)
-class ServerReport:
+class ServerReport(Record):
     runners: RunnerSetup | None
     """None unless a runner is connected, or is meant to be always there."""
     missing_permissions: tuple[PreflightObstacle, ...]

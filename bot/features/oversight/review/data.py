@@ -6,7 +6,7 @@ The types that the dashboard changes or extends are standard dataclasses. The ot
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from bot.basics import frozen
+from bot.basics.record import Record
 from bot.basics.vocabulary import PinStage
 from bot.features.agents.runs.plan_review.report import PlanReviewReport
 from bot.features.agents.runs.turns.texts import TurnDescription
@@ -22,8 +22,7 @@ from bot.record.proof import CommitProof
 from bot.state.feature_tables.merges import MergeStage
 
 
-@frozen.dataclass(frozen=True, slots=True)
-class NamedItem:
+class NamedItem(Record):
     name: str
     repository: str
     number: int
@@ -32,8 +31,7 @@ class NamedItem:
     url: str
 
 
-@frozen.dataclass(frozen=True, slots=True)
-class RevertRow:
+class RevertRow(Record):
     """A notice that ``reverts`` take back or restore the merged ``pull_requests``, or have taken them back."""
 
     state: RevertState
@@ -42,16 +40,14 @@ class RevertRow:
     pull_requests: list[NamedItem]
 
 
-@frozen.dataclass(frozen=True, slots=True)
-class SiblingCommit:
+class SiblingCommit(Record):
     repository: str
     commit: str
     stands_in_for: str | None
     """The pinned package whose place it took."""
 
 
-@frozen.dataclass(frozen=True, slots=True)
-class PassConditions:
+class PassConditions(Record):
     """The base and the siblings with which a commit passed its tests."""
 
     base: str
@@ -102,16 +98,14 @@ class IssueReview:
     """For a copy: who has changed its source, and which files it leaves out."""
 
 
-@frozen.dataclass(frozen=True, slots=True)
-class MergeProgress:
+class MergeProgress(Record):
     by: str
     stage: MergeStage
     words: str
     """What follows the name of the pull request."""
 
 
-@frozen.dataclass(frozen=True, slots=True)
-class PinProgress:
+class PinProgress(Record):
     stage: PinStage
     words: str
     findings: tuple[PinSideEffect, ...] = ()
@@ -120,21 +114,18 @@ class PinProgress:
     """The packages of ``findings``, as data."""
 
 
-@frozen.dataclass(frozen=True, slots=True)
-class PinMove:
+class PinMove(Record):
     package: str
     to: str
 
 
-@frozen.dataclass(frozen=True, slots=True)
-class PinCommit:
+class PinCommit(Record):
     commit: str
     moved: list[PinMove]
     only_in_workspace: bool
 
 
-@frozen.dataclass(frozen=True, slots=True)
-class AwaitedItem:
+class AwaitedItem(Record):
     item: NamedItem
     closed_by: list[str]
     """The names of the open pull requests that will close it."""
@@ -196,8 +187,7 @@ class UnchangedIssue:
     agent_reason: str
 
 
-@frozen.dataclass(frozen=True, slots=True, kw_only=True)
-class MissingIssue:
+class MissingIssue(Record, kw_only=True):
     """An open issue of the plan that has no pull request."""
 
     item: NamedItem
@@ -207,16 +197,14 @@ class MissingIssue:
     turn: TurnDescription | None
 
 
-@frozen.dataclass(frozen=True, slots=True)
-class VerdictRow:
+class VerdictRow(Record):
     item: NamedItem
     """The issue, or the pull request if that has none."""
     pull_request: NamedItem
     verdict: WordedVerdict
 
 
-@frozen.dataclass(frozen=True, slots=True, kw_only=True)
-class SendingStep:
+class SendingStep(Record, kw_only=True):
     """A way to send a comment to the agent of ``item``."""
 
     item: NamedItem
@@ -225,8 +213,7 @@ class SendingStep:
     """The agent's open question, if the step is to answer that."""
 
 
-@frozen.dataclass(frozen=True, slots=True, kw_only=True)
-class UnansweredComment:
+class UnansweredComment(Record, kw_only=True):
     """A comment of a person with rights on ``item``, which no agent has worked on."""
 
     item: NamedItem
@@ -238,8 +225,7 @@ class UnansweredComment:
     """One of them is enough."""
 
 
-@frozen.dataclass(frozen=True, slots=True, kw_only=True)
-class UnchangedAnswer:
+class UnchangedAnswer(Record, kw_only=True):
     """The reply of an agent that changed nothing for ``remarks``."""
 
     item: NamedItem
@@ -250,16 +236,14 @@ class UnchangedAnswer:
     """The command with which a person insists."""
 
 
-@frozen.dataclass(frozen=True, slots=True)
-class UnseenImage:
+class UnseenImage(Record):
     item: NamedItem
     url: str
     """The description or comment that has the image."""
     address: str
 
 
-@frozen.dataclass(frozen=True, slots=True, kw_only=True)
-class Conversation:
+class Conversation(Record, kw_only=True):
     """What agents did not get, and what they have answered without a change."""
 
     is_complete: bool
@@ -281,8 +265,7 @@ class OutsideUsers:
     """The repositories that a split of ``plan`` can add an issue for."""
 
 
-@frozen.dataclass(frozen=True, slots=True, kw_only=True)
-class ReviewWarning:
+class ReviewWarning(Record, kw_only=True):
     """A finding that a merge would warn of."""
 
     kind: FindingKind

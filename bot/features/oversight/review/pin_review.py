@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.oversight.review.data import PinProgress
 from bot.features.pulls.checks.rendering import find_head_commit

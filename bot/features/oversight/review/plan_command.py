@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, ItemState, Permission
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import format_item_argument
@@ -77,7 +77,6 @@ SHORT_SHA_LENGTH = 7
 """The number of leading digits of a commit's hash that are shown."""
 
 
-@dataclass(frozen=True, slots=True)
 class Plan(Command):
     """The command ``/ecos plan``, which shows the merge order for an item."""
 

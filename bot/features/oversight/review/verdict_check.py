@@ -1,7 +1,7 @@
 """Decides which pull requests get the check with their verdicts, and when it is renewed."""
 
 from collections.abc import Iterator
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import IssueId
 from bot.features.oversight.review.verdict_rendering import render_verdict_check

@@ -2,10 +2,9 @@
 
 import re
 from collections.abc import Sequence
-from dataclasses import replace
+from copy import replace
 from datetime import date
 
-from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import DraftId, Duration, Permission
 from bot.commands.arguments import ArgumentParser, ArgumentSlot, ParsedArguments, suggest_similar_word
 from bot.commands.canonical import (
@@ -27,7 +26,6 @@ from bot.text.searches import is_search
 _DOMAIN = re.compile(r"[^\W_][\w -]{1,59}")
 
 
-@dataclass(frozen=True, slots=True)
 class Research(Command):
     """The command ``/ecos research``, which asks for a draft of an issue's bibliography."""
 
@@ -96,7 +94,6 @@ RESEARCH_SPEC = CommandSpec(
 )
 
 
-@dataclass(frozen=True, slots=True)
 class Split(Command):
     """The command ``/ecos split``, which asks for a proposal of the issues that a plan lacks."""
 
@@ -278,7 +275,6 @@ SPLIT_SPEC = CommandSpec(
 )
 
 
-@dataclass(frozen=True, slots=True)
 class Docs(Command):
     """The command ``/ecos docs``, which asks for a draft of a section of an issue."""
 
@@ -296,7 +292,6 @@ class Docs(Command):
     """The profile whose agent writes the draft. Only the operator may name one."""
 
 
-@dataclass(frozen=True, slots=True)
 class Approve(Command):
     """The command ``/ecos approve``, which approves a draft, so that it becomes a section of the issue."""
 
@@ -306,7 +301,6 @@ class Approve(Command):
     """Whether the issues of a split run together, or None for the default."""
 
 
-@dataclass(frozen=True, slots=True)
 class Reject(Command):
     """The command ``/ecos reject``, which rejects a draft."""
 
@@ -316,7 +310,6 @@ class Reject(Command):
     """Why the draft is rejected, for people to read."""
 
 
-@dataclass(frozen=True, slots=True)
 class Drafts(Command):
     """The command ``/ecos drafts``, which lists the open drafts."""
 

@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import zip_longest
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import DraftId, Index, IssueId, TextId
 from bot.crews import strict_json
 from bot.crews.brief import Brief
@@ -44,8 +44,7 @@ from bot.record.payload import Decided, Done
 _RELEVANT_ENTRY_KINDS = frozenset((codec.get_kind_name(Decided), codec.get_kind_name(Done)))
 
 
-@dataclass(frozen=True, slots=True)
-class DraftEvent:
+class DraftEvent(Record):
     """One event in the history of a draft: a fact or a receipt, with the log entry and the cause that it belongs to."""
 
     entry: Entry
@@ -183,8 +182,7 @@ def _describe_item_drafts(item: IssueId, history: HistoryReader, log: LogFormatt
 TRACE = HistoryTracer(_trace_draft, _describe_item_drafts)
 
 
-@dataclass(frozen=True, slots=True)
-class _HistoryRenderer:
+class _HistoryRenderer(Record):
     """Renders the events of a draft as lines for `ecos why`.
 
     Briefs are read from the side table. If one is erased, its line says so.

@@ -2,7 +2,7 @@
 
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import DraftId, Instant, IssueId, TextId
 from bot.record.action import Action, Aspect
 from bot.record.detail import FeatureDetail, WriteOutcomeDetail
@@ -20,8 +20,7 @@ SECTION_ASPECTS = {purpose: Aspect(purpose.value) for purpose in SECTION_PURPOSE
 LINK_THEORY_ASPECT = SECTION_ASPECTS[DraftPurpose.LINK_THEORY]
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class Cited:
+class Cited(Record, order=True):
     """An item that a draft depends on, with a digest of the state that the item had then."""
 
     item: IssueId
@@ -29,8 +28,7 @@ class Cited:
     """The digest of the item's state. A different stamp later means that the item has changed."""
 
 
-@dataclass(frozen=True, slots=True)
-class QuotedSession:
+class QuotedSession(Record):
     """A session whose notes a draft quotes, as it was when the draft read it."""
 
     session: SessionId
@@ -51,8 +49,7 @@ class MasterStatus(StrEnum):
     CLOSED = "closed"
 
 
-@dataclass(frozen=True, slots=True)
-class StatusMark:
+class StatusMark(Record):
     """The recorded status of a linked master issue, or of one item of its finished work."""
 
     master: IssueId
@@ -274,8 +271,7 @@ class ProposalSeen(FeatureDetail):
     """The work that the comparison has found for the plan's passages."""
 
 
-@dataclass(frozen=True, slots=True)
-class CommentTimes:
+class CommentTimes(Record):
     """When a proposal's comment has changed, by GitHub's clock."""
 
     updated_at: Instant
@@ -320,5 +316,3 @@ class SectionEnded(WriteOutcomeDetail):
 
 class BodyEdit(Action):
     """The base class of the actions that edit an issue's body outside of its sections."""
-
-    __slots__ = ()

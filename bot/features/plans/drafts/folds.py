@@ -1,6 +1,6 @@
 """Applies the facts about drafts to the state."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import DraftId, Index, Instant, IssueId, RepoId
 from bot.features.plans.drafts.facts import (

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import FOREVER, DraftId, InstallationId, IssueId, RepoId
 from bot.features.plans.drafts import new_links, proposal_check, proposal_notes, stamps
 from bot.features.plans.drafts.commands import Approve, Docs, Drafts, Reject, Research, Split

@@ -1,7 +1,7 @@
 """Reads the passages of an issue's description that a draft of each purpose is about. Pure."""
 
 from collections.abc import Sequence
-from dataclasses import replace
+from copy import replace
 
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH
 from bot.record.draft import DraftPurpose

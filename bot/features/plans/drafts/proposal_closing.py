@@ -5,7 +5,7 @@ for in the thread, since a draft can end before the receipt of its proposal is i
 """
 
 import re
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import CommentId, DraftId, Instant, IssueId
 from bot.features.plans.drafts.texts import TEXTS
@@ -23,10 +23,8 @@ from bot.record.kind import kind
 
 
 @kind("close-proposal")
-class CloseProposal(Action):
+class CloseProposal(Action, omit_defaults=True):  # so that the state of an older ledger keeps its hash
     """The action that marks the proposal comment of ``draft`` in the thread of ``item`` as closed."""
-
-    OMITS_DEFAULTS = True  # so that the state of an older ledger keeps its hash
 
     item: IssueId
     draft: DraftId

@@ -5,9 +5,9 @@ has edited meanwhile is left alone. The same write restores an edit on GitHub th
 """
 
 from collections.abc import Iterator
-from dataclasses import replace
+from copy import replace
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import DraftId, Index, Instant, IssueId, TextId
 from bot.features.plans.drafts.facts import DraftTextRecorded
 from bot.features.plans.drafts.folds import fold_draft_text
@@ -74,8 +74,7 @@ class ProposalEdited(WriteOutcomeDetail):
     """The time of the edit, by GitHub's clock."""
 
 
-@dataclass(frozen=True, slots=True)
-class ProposalEditPlan:
+class ProposalEditPlan(Record):
     """The words of both versions of an edited draft."""
 
     old_text: str

@@ -4,9 +4,9 @@ The note is no part of the draft. But GitHub has only one time of change for the
 are judged. So the log keeps the time that the comment had before.
 """
 
-from dataclasses import replace
+from copy import replace
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import DraftId, Index, Instant, IssueId, RepoId, TextId
 from bot.features.plans.drafts.facts import CommentTimes, ProposalNoted
 from bot.features.plans.drafts.proposal_check import extract_draft_text, is_same_text
@@ -38,8 +38,7 @@ from bot.text.section import SectionPlacementError, find_section, set_section
 NOTE_SECTION = "note"
 
 
-@dataclass(frozen=True, slots=True)
-class ProposalNote:
+class ProposalNote(Record):
     """A note for the proposal of ``draft``."""
 
     draft: DraftId

@@ -7,7 +7,7 @@ this name in the macros ``section_name`` and ``stale``. A feature above this one
 
 from collections.abc import Callable
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.registry import Registry
 from bot.basics.vocabulary import DraftId, IssueId
 from bot.features.plans.drafts import session_quotes, stamps
@@ -22,8 +22,7 @@ from bot.record.message import Message
 from bot.state.model import State
 
 
-@dataclass(frozen=True, slots=True)
-class ApprovalEffect:
+class ApprovalEffect(Record):
     """What an approval does, for a purpose whose draft does not become a section."""
 
     approve: Callable[[DraftApproved, Situation], tuple[Fact, ...] | Message]
@@ -32,8 +31,7 @@ class ApprovalEffect:
     """Returns the draft that was approved last at an item."""
 
 
-@dataclass(frozen=True, slots=True)
-class PurposeDefinition:
+class PurposeDefinition(Record):
     """Describes how the drafts of one purpose become out of date and take effect."""
 
     purpose: DraftPurpose

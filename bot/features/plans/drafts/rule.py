@@ -1,7 +1,7 @@
 """Decides what happens to drafts on crews' answers, reactions, edits and timers."""
 
 from collections.abc import Iterator
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import OPERATOR_LOGIN, IssueId, Permission
 from bot.features.plans.drafts import handlers

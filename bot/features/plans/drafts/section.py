@@ -4,9 +4,9 @@ A section that a person edited or removed belongs to that person: only a text th
 section does not fit into the body, one notice in the thread says so.
 """
 
-from dataclasses import replace
+from copy import replace
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.features.plans.drafts.facts import SectionEnd, SectionEnded
 from bot.github.writes.classify import CallSuccess, postpone_or_give_up
 from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS, fetch_issue_body, write_issue_body
@@ -18,8 +18,7 @@ from bot.record.detail import Details
 from bot.text.section import SectionContent, SectionPlacementError, find_section, hash_section_content, set_section
 
 
-@dataclass(frozen=True, slots=True)
-class SectionWritePlan:
+class SectionWritePlan(Record):
     """What the write of a section needs to know from the state, besides the text."""
 
     wrote: str | None = None

@@ -1,6 +1,6 @@
 """Records in the state what the model calls of a draft have used."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import DraftId, Index, Instant
 from bot.features.plans.drafts.table import OPEN_DRAFTS

@@ -1,10 +1,10 @@
 """Defines the state's tables for drafts: open drafts, approved sections, handled sessions and seen master issues."""
 
 from collections.abc import Iterator
-from dataclasses import replace
+from copy import replace
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId, DraftId, Index, Instant, IssueId, RepoId, TextId
 from bot.crews.split.due_steps import SplitRole
 from bot.features.plans.drafts.facts import (
@@ -25,8 +25,7 @@ from bot.state.model import State
 from bot.state.tables import FeatureTable
 
 
-@dataclass(frozen=True, slots=True)
-class Draft:
+class Draft(Record):
     """An open draft: its request, and how far it has got.
 
     The fields that ``DraftAsked`` has too mean the same as there.
@@ -110,8 +109,7 @@ AGENT_STAGES = (DraftStage.AGENT_WAITING, DraftStage.AGENT_READING, DraftStage.A
 """The stages of a draft that a profile's agent writes. Each begins with a step of its name."""
 
 
-@dataclass(frozen=True, slots=True)
-class DraftProgress:
+class DraftProgress(Record):
     """How far the writing of a draft has got."""
 
     stage: DraftStage
@@ -136,8 +134,7 @@ def compute_draft_progress(draft: Draft) -> DraftProgress:
     return DraftProgress(stage, draft.spent.calls, proposals)
 
 
-@dataclass(frozen=True, slots=True)
-class ApprovedSection:
+class ApprovedSection(Record):
     """An approved text that ecos maintains as a section of an issue's body."""
 
     draft: DraftId
@@ -182,8 +179,7 @@ SECTION_TABLES = {
 LINK_THEORY_SECTIONS = SECTION_TABLES[DraftPurpose.LINK_THEORY]
 
 
-@dataclass(frozen=True, slots=True)
-class HandledSessions:
+class HandledSessions(Record):
     """The closed sessions of an issue whose findings are not proposed again unless somebody asks."""
 
     sessions: tuple[SessionId, ...] = ()
@@ -192,8 +188,7 @@ class HandledSessions:
 HANDLED_SESSIONS = FeatureTable("handled-sessions", IssueId, HandledSessions)
 
 
-@dataclass(frozen=True, slots=True)
-class SeenStatuses:
+class SeenStatuses(Record):
     """The statuses of an issue's linked master issues when its last update was settled, or else when they
     were linked.
     """

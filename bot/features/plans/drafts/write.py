@@ -3,7 +3,7 @@
 The whole section is removed when one of the repositories that it names may not be named there any more.
 """
 
-from dataclasses import replace
+from copy import replace
 
 from bot.features.plans.drafts.body_edits import find_earliest_body_write_time
 from bot.features.plans.drafts.facts import SECTION_ASPECTS, SectionEnd, SectionEnded

@@ -1,7 +1,7 @@
 """Decides which items should have the "blocked" label, and when to check that again."""
 
 from collections.abc import Iterator
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import Index, Instant, IssueId, Relation
 from bot.github.writes.label import Label, is_own_label_present

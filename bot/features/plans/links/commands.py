@@ -1,6 +1,5 @@
 """The syntax of ``/ecos link``, ``/ecos unlink`` and ``/ecos confirm``."""
 
-from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Permission, Relation
 from bot.commands.arguments import ArgumentSlot, ParsedArguments
 from bot.commands.canonical import (
@@ -14,7 +13,6 @@ from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.text.mentions import ItemMention
 
 
-@dataclass(frozen=True, slots=True)
 class Link(Command):
     """The command ``/ecos link``, which states that ``source`` has ``relation`` to ``target``."""
 
@@ -26,7 +24,6 @@ class Link(Command):
     """``None`` means the item in whose thread the command is."""
 
 
-@dataclass(frozen=True, slots=True)
 class Unlink(Command):
     """The command ``/ecos unlink``, which removes what :class:`Link` with the same arguments states."""
 
@@ -37,7 +34,6 @@ class Unlink(Command):
     source: ItemMention | None = None
 
 
-@dataclass(frozen=True, slots=True)
 class Confirm(Command):
     """The command ``/ecos confirm``, which turns a suggestion or somebody else's mention into a confirmed link."""
 

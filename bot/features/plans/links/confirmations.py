@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Iterator
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.features.plans.suggestions.facts import SuggestionsChanged
 from bot.orchestrator.say.log_text import LogDescription
@@ -14,8 +14,7 @@ from bot.state.model import State
 from bot.state.tables import FeatureTable
 
 
-@dataclass(frozen=True, slots=True)
-class Confirmation:
+class Confirmation(Record):
     """A suggestion of ``plan`` that a person has confirmed, with the link that this made."""
 
     plan: IssueId
@@ -23,8 +22,7 @@ class Confirmation:
     link: Link
 
 
-@dataclass(frozen=True, slots=True)
-class LastConfirmations:
+class LastConfirmations(Record):
     """What the last ``/ecos confirm`` in a thread has confirmed, and its time."""
 
     confirmations: tuple[Confirmation, ...]

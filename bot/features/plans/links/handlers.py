@@ -2,7 +2,7 @@
 
 from collections.abc import Container, Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, Relation, RepoId, TextId
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.catalogue import get_command_spec

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterator
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Relation, TextId
 from bot.features.plans.links import commands as syntax
 from bot.orchestrator.inputs.command_answer import Speaker
@@ -24,8 +24,7 @@ MAX_QUOTATIONS = 20
 _BLOCK_QUOTE = re.compile(r"(?:^ {0,3}>.*\n?)+", re.MULTILINE)
 
 
-@dataclass(frozen=True, slots=True)
-class Quotation:
+class Quotation(Record):
     """A block quote that begins at the offset ``start`` of a comment."""
 
     start: int

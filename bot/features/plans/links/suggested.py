@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import permutations
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId, Permission, Relation, RepoId
 from bot.features.plans.links.commands import Confirm, Unlink
 from bot.features.plans.links.confirmations import Confirmation, SuggestionsConfirmed
@@ -30,8 +30,7 @@ from bot.work.suggestions import find_issue_of_same_passage, list_suggestions
 _SECOND = 1_000
 
 
-@dataclass(frozen=True, slots=True)
-class SuggestedLink:
+class SuggestedLink(Record):
     """A suggestion of ``plan``, with a link that confirming it makes."""
 
     plan: IssueId

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.features.plans.links.confirmations import (
     LAST_CONFIRMATIONS,
@@ -25,8 +25,7 @@ from bot.state.visibility import may_readers_know
 from bot.work.status import build_work_for_readers
 
 
-@dataclass(frozen=True, slots=True)
-class LastUnlink:
+class LastUnlink(Record):
     """The links that the last ``/ecos unlink`` in a thread removed, and its time."""
 
     links: tuple[Link, ...]

@@ -6,7 +6,7 @@ notifies people, so none is made between closed issues. ecos removes only what i
 """
 
 from collections.abc import Callable
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import IssueId, ItemKind, ItemState, Relation
 from bot.features.plans.native.facts import MirrorEnded, MirrorLink

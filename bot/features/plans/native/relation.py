@@ -7,7 +7,7 @@ needed.
 from typing import Any
 
 from bot.basics.errors import BrokenInvariant
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant
 from bot.features.plans.native.facts import MirrorLink
 from bot.github.objects import ObjectWithId, parse_shape
@@ -18,8 +18,7 @@ from bot.github.writes.task import WriteTask
 from bot.record.link import Link
 
 
-@dataclass(frozen=True, slots=True)
-class RelationStatus:
+class RelationStatus(Record):
     """What GitHub showed about one native relation, with the API calls that would add or remove it."""
 
     stands: bool

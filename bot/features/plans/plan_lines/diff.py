@@ -6,7 +6,7 @@ A diff is parsed back into such edits, so nothing else can change, whoever edite
 import re
 from collections.abc import Iterable, Iterator
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.section import copy_sections_to_other_body, strip_sections
 
@@ -17,8 +17,7 @@ _TRAILING_ITEM_NAMES = compile_lazily(rf" \(({_ITEM_NAME}(?:, {_ITEM_NAME})*)\)[
 _HUNK_HEADER = compile_lazily(r"@@ ([1-9][0-9]{0,5}) @@")
 
 
-@dataclass(frozen=True, slots=True)
-class LineEdit:
+class LineEdit(Record):
     """An edit of one line of a plan, which ticks its box, appends the names of items, or both."""
 
     line: int

@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Iterable
 from typing import ClassVar
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import DraftId, Index, Instant, IssueId, TextId
 from bot.features.plans.drafts.facts import BodyEdit, Cited
 from bot.features.plans.drafts.stamps import compute_text_stamp
@@ -24,8 +24,7 @@ from bot.state.pending import PendingAction
 from bot.state.tables import FeatureTable
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class PlanCheckbox:
+class PlanCheckbox(Record, order=True):
     """Identifies a checkbox of a plan as the ``nth`` entry that stands for ``item``.
 
     Unlike an offset, this survives most edits of the plan.
@@ -141,8 +140,7 @@ class LinesUndone(Message):
     item: IssueId
 
 
-@dataclass(frozen=True, slots=True)
-class Lines:
+class Lines(Record):
     """What the state holds about ecos's edits of one plan's lines."""
 
     ticking: Provenance | None = None

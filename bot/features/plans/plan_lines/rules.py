@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import DraftId, IssueId, Permission, TextId
 from bot.features.plans.drafts.facts import DraftApproved
 from bot.features.plans.drafts.table import OPEN_DRAFTS

@@ -5,7 +5,7 @@ That read is needed because the rules ignore the webhooks of ecos's own edits.
 
 from hashlib import sha256
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import DAY, Duration, Instant, IssueId
 from bot.features.plans.plan_lines.facts import LINE_EDIT_STATES, EditLines, TicksDue
 from bot.features.plans.plan_lines.proposal import compute_due_ticks

@@ -1,6 +1,6 @@
 """Writes edited lines into a description on GitHub, if people's text there is still the one that was edited."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.features.plans.drafts.body_edits import find_earliest_body_write_time
 from bot.features.plans.plan_lines import diff

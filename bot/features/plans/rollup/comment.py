@@ -1,8 +1,7 @@
 """Writes the roll-up comment of an item, and pins it."""
 
-from dataclasses import replace
+from copy import replace
 
-from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Instant
 from bot.features.plans.rollup.pin import PinEnded, PinOutcome, PinPlan, pin_comment_if_needed
 from bot.features.plans.rollup.suggestions import SuggestionsShown
@@ -18,7 +17,6 @@ from bot.state.feature_tables.suggestions import Suggestions
 ROLL_UP_ASPECT = Aspect("links")
 
 
-@dataclass(frozen=True, slots=True)
 class RollUpWriteInput(PinPlan):
     """What a write of the roll-up needs to know in order to pin it, and to record which suggestions it shows."""
 

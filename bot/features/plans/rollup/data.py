@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterable
 from itertools import chain
 from typing import TypedDict
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId, Relation
 from bot.orchestrator.say.audience import Audience, get_other_end
 from bot.record.inbound import RunSnapshot
@@ -48,8 +48,7 @@ class PlanCounts(TypedDict):
     criteria_met: int
 
 
-@dataclass(frozen=True, slots=True)
-class BlockedItem:
+class BlockedItem(Record):
     """A blocked item, with the items that block it and the time since which it has been waiting."""
 
     item: IssueId

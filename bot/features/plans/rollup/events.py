@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, RepoId, Visibility
 from bot.state.events import Change, EventSource, StateTransition
 from bot.state.feature_tables.plans import PLAN_ENTRIES
@@ -25,8 +25,7 @@ _Sums = dict[str, Counter[RepoId]]
 """The numbers ``done`` and ``total``, each by repository."""
 
 
-@dataclass(frozen=True, slots=True)
-class _PieceCounts:
+class _PieceCounts(Record):
     """The counts of a plan's pieces, for all readers.
 
     Checkboxes, and pull requests that are named after the plan, are stand-ins: they count only for readers who see

@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from enum import StrEnum
 from typing import Any
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId
 from bot.github.objects import GitHubShape, ObjectWithId, parse_shape
 from bot.github.port import Call
@@ -38,8 +38,7 @@ class PinEnded(WriteOutcomeDetail):
     end: PinEnd
 
 
-@dataclass(frozen=True, slots=True)
-class PinPlan:
+class PinPlan(Record):
     """What a write of the roll-up needs to know in order to pin the comment."""
 
     wanted: bool = False
@@ -48,8 +47,7 @@ class PinPlan:
     """The last result of pinning the known comment, if there is one."""
 
 
-@dataclass(frozen=True, slots=True)
-class PinOutcome:
+class PinOutcome(Record):
     """The outcome of the pinning step of one write."""
 
     end: PinEnd | None = None

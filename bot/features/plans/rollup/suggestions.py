@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId
 from bot.features.plans.rollup.texts import TEXTS
 from bot.orchestrator.say.audience import Audience
@@ -24,8 +24,7 @@ MAX_LIST_LENGTH = 8_000
 MAX_TITLE_LENGTH = 80
 
 
-@dataclass(frozen=True, slots=True)
-class ShownSuggestion:
+class ShownSuggestion(Record):
     """A suggestion that a roll-up shows."""
 
     item: IssueId

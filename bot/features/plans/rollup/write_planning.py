@@ -1,7 +1,7 @@
 """Decides which text an item's roll-up should have, and when to write it."""
 
 from collections.abc import Callable
-from dataclasses import replace
+from copy import replace
 from functools import partial
 
 from bot.basics.vocabulary import HOUR, Duration, Instant, IssueId, ItemKind, RepoId, Visibility

@@ -1,6 +1,6 @@
 """Handles a person's acceptance or rejection of a suggested link, from the dashboard's form to the state."""
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Index, Instant, IssueId, Permission
 from bot.orchestrator.inputs.command_answer import build_submitter_provenance
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -21,8 +21,7 @@ from bot.state.tables import FeatureTable
 from bot.state.visibility import may_link_items
 
 
-@dataclass(frozen=True, slots=True)
-class SuggestionAnswer:
+class SuggestionAnswer(Record):
     """A person's decision to accept or reject a suggested link between two items."""
 
     item: IssueId

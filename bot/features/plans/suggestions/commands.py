@@ -1,6 +1,5 @@
 """The command ``/ecos related`` and its reply."""
 
-from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, Permission
 from bot.commands.command import Command
 from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
@@ -16,7 +15,6 @@ from bot.text.templates import MessageTemplates
 TEXTS = MessageTemplates(__file__)
 
 
-@dataclass(frozen=True, slots=True)
 class Related(Command):
     """The command ``/ecos related``, which asks for similar items. It takes no item: ``/ecos related #5``
     makes a link.

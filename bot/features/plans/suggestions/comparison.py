@@ -6,7 +6,7 @@ Each plan is ranked as its own readers would rank it, so that nothing hidden fro
 from collections.abc import Collection, Iterable, Iterator
 from itertools import batched
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Instant, IssueId
 from bot.features.plans.suggestions.facts import WorkCompared
 from bot.features.plans.suggestions.ranking import PlanMatch, PlanRanking, TermCache
@@ -26,8 +26,7 @@ ITEMS_PER_PORTION = 100
 PLANS_PER_PORTION = 2
 
 
-@dataclass(frozen=True, slots=True)
-class Changes:
+class Changes(Record):
     """What has happened since the last comparison."""
 
     items: frozenset[IssueId] = frozenset()

@@ -1,6 +1,6 @@
 """Records which items are suggested for a plan, and has its roll-up written again. Pure."""
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision

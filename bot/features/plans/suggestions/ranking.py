@@ -19,7 +19,7 @@ from functools import partial
 from math import exp, fsum, hypot, log, sqrt
 from operator import attrgetter, itemgetter
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import DAY, HOUR, Instant, IssueId, ItemKind, ItemState, Relation, UserId
 from bot.features.plans.suggestions.answers import RefusedPairs
 from bot.features.plans.suggestions.term_cache import ItemTerms, PlanTerms, TermCache, Terms
@@ -64,8 +64,7 @@ _Vector = Mapping[str, float]
 """The TF-IDF weights of a text's terms, with a length of 1."""
 
 
-@dataclass(frozen=True, slots=True)
-class PlanMatch:
+class PlanMatch(Record):
     """An item that is likely a plan's work, with what it matches. That may be the whole plan."""
 
     item: IssueId

@@ -5,7 +5,7 @@ The search is pure but slow, so run it in a thread.
 
 from itertools import islice
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId
 from bot.features.plans.suggestions.answers import RefusedPairs
 from bot.features.plans.suggestions.ranking import PlanMatch, PlanRanking, TermCache
@@ -14,8 +14,7 @@ from bot.orchestrator.say.audience import Audience
 MAX_SIMILAR_ITEMS = 5
 
 
-@dataclass(frozen=True, slots=True)
-class Found:
+class Found(Record):
     """The similar items and the plan that a search found for one item."""
 
     similar: tuple[tuple[IssueId, float], ...] = ()

@@ -5,7 +5,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator
 from itertools import islice
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId, ItemKind, RepoId, TextId, UserId
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.item_terms import list_searched_items, read_opening_words
@@ -37,8 +37,7 @@ Terms = tuple[str, ...]
 """The keywords of a text, with repeats."""
 
 
-@dataclass(frozen=True, slots=True)
-class ItemTerms:
+class ItemTerms(Record):
     """The terms of one version of an item."""
 
     texts: tuple[TextId, TextId | None]
@@ -53,8 +52,7 @@ class ItemTerms:
         return Counter(self.whole[(TITLE_WEIGHT - 2) * len(self.title) :])
 
 
-@dataclass(frozen=True, slots=True)
-class Passage:
+class Passage(Record):
     """A line or sentence of a plan's description."""
 
     span: Span
@@ -63,8 +61,7 @@ class Passage:
     """Whether an item can match this passage alone. Otherwise it only adds to the plan's words."""
 
 
-@dataclass(frozen=True, slots=True)
-class PlanTerms:
+class PlanTerms(Record):
     """The terms of one version of a plan."""
 
     texts: tuple[TextId, TextId | None]

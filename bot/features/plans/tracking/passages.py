@@ -5,7 +5,7 @@ A gap is an entry of the plan like a checkbox, so all that settles a task or a g
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId, TextId
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision

@@ -4,7 +4,6 @@ from collections.abc import Iterator
 from enum import StrEnum
 from typing import Any
 
-from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Index, Instant, IssueId, ItemKind, Permission, RepoId
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import format_item_argument as item_words
@@ -39,12 +38,10 @@ TEXTS = MessageTemplates(__file__)
 REQUIRED_PERMISSION = Permission.TRIAGE
 
 
-@dataclass(frozen=True, slots=True)
 class Track(Command):
     target: ItemMention | None = None
 
 
-@dataclass(frozen=True, slots=True)
 class Untrack(Command):
     target: ItemMention | None = None
 

@@ -1,6 +1,6 @@
 """Records which pull requests a pull request says it reverts. ``bot.work.reverts`` says what follows from that."""
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId, Permission
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.pull_clues import RevertClue

@@ -5,7 +5,7 @@ No commits are compared, so a squash counts like any other merge.
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId, IssueRef, ItemKind, ItemState
 from bot.github.changes import build_pull_call
 from bot.github.objects import Pull

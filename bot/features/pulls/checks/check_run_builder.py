@@ -1,7 +1,7 @@
 """Decides which pull requests should have a check run, what it should contain, and when to refresh it."""
 
 from collections.abc import Iterator
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import CheckLevel, Duration, Instant, IssueId, ItemKind, Relation
 from bot.features.pulls.checks.facts import HEAD_CHECK, MERGE_QUEUE_ENTRIES, QUEUE_CHECK, CycleShown, ResultShown

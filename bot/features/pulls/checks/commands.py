@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Instant, IssueId, ItemKind, Permission
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import format_remark_argument
@@ -28,14 +27,12 @@ WAIVE_PERMISSION = Permission.WRITE
 """The permission needed to waive dependencies. It is the same that GitHub requires to merge."""
 
 
-@dataclass(frozen=True, slots=True)
 class Waive(Command):
     """The command ``/ecos waive``, which lets a pull request merge before its dependencies are done."""
 
     reason: CommandText | None = None
 
 
-@dataclass(frozen=True, slots=True)
 class Unwaive(Command):
     """The command ``/ecos unwaive``, which makes a pull request wait for its dependencies again."""
 

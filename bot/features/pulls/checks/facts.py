@@ -1,8 +1,8 @@
 """Defines the facts about checks, and folds them into the tables of waivers and of merge queue entries."""
 
-from dataclasses import replace
+from copy import replace
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Index, Instant, IssueId, TextId
 from bot.github.writes.check_run import Conclusion
 from bot.record.action import Aspect
@@ -27,8 +27,7 @@ TESTS_CHECK = Aspect("tests-check")
 """The aspect for the check with the result of ecos's own test of a head."""
 
 
-@dataclass(frozen=True, slots=True)
-class MergeQueueEntry:
+class MergeQueueEntry(Record):
     """An entry of a merge queue, which tests a pull request as ``commit``, on top of the commit ``base``."""
 
     commit: str

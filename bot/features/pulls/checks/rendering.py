@@ -4,7 +4,7 @@ The functions are pure. The wording is in the templates ``texts.*.md``.
 """
 
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import CheckLevel, IssueId
 from bot.features.pulls.checks.facts import HEAD_CHECK

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Instant, IssueId
 from bot.record.snapshots import BaseRun, RunSnapshot, hash_branch_name
 from bot.state.base_branches import find_configured_base

@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.features.pulls.ci.base_comparison import rank_run
 from bot.github.files.comparison import ComparedCommit
 from bot.record.snapshots import RunSnapshot

@@ -4,10 +4,10 @@ This way no repair can begin while these answers are still unknown. The function
 ``Outage``.
 """
 
-import dataclasses
+from copy import replace
 from datetime import datetime
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record
 from bot.basics.vocabulary import InstallationId, RepoId, RepoName
 from bot.features.pulls.ci.base_comparison import compare_with_base
 from bot.features.pulls.ci.commit_sequence import list_own_commits, place_on_default_branch
@@ -49,8 +49,7 @@ class RunExamined(FeatureDetail):
     """
 
 
-@dataclass(frozen=True, slots=True)
-class _RepositoryReader:
+class _RepositoryReader(Record):
     """Fetches CI data of one repository from GitHub."""
 
     asking: GatherSources
@@ -87,7 +86,7 @@ class _RepositoryReader:
 
     def _build_first_page_call[T](self, listing: ListEndpoint[T]) -> Call:
         """Build the call for the first page of ``listing``. It has no ETag, since the client keeps that itself."""
-        return dataclasses.replace(listing.build_call(self.installation, self.name), etag=None)
+        return replace(listing.build_call(self.installation, self.name), etag=None)
 
 
 async def examine_run(request: GatherRequest, fetcher: GatherSources) -> GatheredDetails:
@@ -124,9 +123,7 @@ async def _place_check(run: RunSnapshot, repo: RepoId, state: State, repository:
         return run
     listings = {"": _DEFAULT_BRANCH_COMMITS}
     if (base := find_configured_base(state, repo)) and base != await repository.fetch_default_branch():
-        listings = {
-            hash_branch_name(base): dataclasses.replace(_DEFAULT_BRANCH_COMMITS, query=(("sha", base),))
-        } | listings
+        listings = {hash_branch_name(base): replace(_DEFAULT_BRANCH_COMMITS, query=(("sha", base),))} | listings
     for branch, listing in listings.items():
         if run.on_default and run.branch != branch:
             continue

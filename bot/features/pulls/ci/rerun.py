@@ -6,7 +6,7 @@ since and the checks of its default branch have ended. It may be the case if an 
 https://docs.github.com/rest/actions/workflow-runs#re-run-failed-jobs-from-a-workflow-run
 """
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.github.ci import WorkflowRun
 from bot.github.limits import MINUTE

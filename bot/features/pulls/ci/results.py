@@ -6,7 +6,7 @@ later.
 
 from collections.abc import Iterable, Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import DAY, Duration, Index, Instant, IssueId, ItemKind, ItemState, RepoId
 from bot.features.pulls.ci.base_comparison import compare_with_base, list_base_runs, rank_run
 from bot.features.pulls.ci.examination import RunExamined, examine_run

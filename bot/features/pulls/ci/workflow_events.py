@@ -5,7 +5,7 @@ https://docs.github.com/actions/reference/workflows-and-actions/workflow-syntax#
 
 from collections.abc import Collection
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.config.document import ConfigMistake, parse_document
 from bot.features.pulls.ci.filter_patterns import is_readable_filter, is_selected
 
@@ -24,8 +24,7 @@ _TYPES_OF_EACH_HEAD = frozenset({"opened", "synchronize"})
 """The types of ``pull_request`` that a workflow needs to run on each head."""
 
 
-@dataclass(frozen=True, slots=True)
-class ChangedPaths:
+class ChangedPaths(Record):
     """The paths that a push or a pull request changes."""
 
     paths: Collection[str]

@@ -3,8 +3,8 @@
 The rule knows only that a runner has pushed to the pull request. The write asks GitHub for all else, on each try.
 """
 
-import dataclasses
 from collections.abc import Collection, Iterator
+from copy import replace
 
 from bot.basics.branch_names import BRANCH_PREFIX
 from bot.basics.errors import Outage
@@ -60,7 +60,7 @@ def _attach_runner_commits(task: WriteTask, action: DeleteMergedBranch, audience
     """Return ``task`` with the commits that runners have pushed, unless the deletion was turned off since."""
     state = audience.state
     commits = frozenset(delivery.commit for _, delivery in list_pull_deliveries(action.item, state))
-    return dataclasses.replace(task, plan=commits) if state.policy.delete_branches else task
+    return replace(task, plan=commits) if state.policy.delete_branches else task
 
 
 async def _delete_branch(task: WriteTask) -> WriteResult:

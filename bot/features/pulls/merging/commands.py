@@ -9,7 +9,7 @@ from functools import partial
 
 from bot.api.comments import is_by_person
 from bot.basics.errors import UserMistake
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Instant, IssueId, Permission, RepoId, TextId
 from bot.commands.arguments import ArgumentParser, ArgumentSlot
 from bot.commands.canonical import format_reference
@@ -93,7 +93,6 @@ RELEASE_OPTION = "release"
 _NAMED_RELEASE = re.compile(r"(?P<library>[\w@][\w./-]*)==?(?P<version>[\w.+-]*\w)", re.ASCII)
 
 
-@dataclass(frozen=True, slots=True)
 class Merge(Command):
     """The command ``/ecos merge``, which merges the thread's pull request or plan, or with ``cancel`` cancels that."""
 
@@ -105,8 +104,7 @@ class Merge(Command):
     without_ci: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class UnprovenHead:
+class UnprovenHead(Record):
     """A head commit of a pull request that cannot be shown to be older than the ``/ecos merge`` comment."""
 
     pull: IssueId

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from enum import StrEnum
 from typing import ClassVar
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.registry import Registry
 from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.findings.in_thread import render_warnings

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterable
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import IssueId, Language, PinStage
 from bot.features.pulls.merging.conflicts.texts import explain_mutual_conflict
 from bot.features.pulls.merging.observed.dropped_work import build_drop_note, can_drop_take_out
@@ -52,8 +52,7 @@ TEXTS = MessageTemplates(__file__)
 PLAN_COMMAND = "/ecos plan"
 
 
-@dataclass(frozen=True, slots=True)
-class _RepairValues:
+class _RepairValues(Record):
     """What a macro can say of who mends a pull request."""
 
     is_promised: bool
@@ -63,8 +62,7 @@ class _RepairValues:
     """What a person can do other than mend it by hand. It is empty, or a sentence after a blank."""
 
 
-@dataclass(frozen=True, slots=True)
-class _NoteValues:
+class _NoteValues(Record):
     """What the macro of a ``MergeNote`` can show."""
 
     pull: str

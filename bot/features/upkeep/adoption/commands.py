@@ -2,7 +2,6 @@
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import InstallationId, IssueId, Permission
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.command import Command
@@ -17,7 +16,6 @@ from bot.record.inbound import RepositorySnapshot
 from bot.state.model import State
 
 
-@dataclass(frozen=True, slots=True)
 class Adopt(Command):
     """The command ``/ecos adopt``, which lets ecos write on its own initiative in an installation."""
 

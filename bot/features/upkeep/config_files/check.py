@@ -5,10 +5,10 @@ each commit.
 """
 
 from collections.abc import Iterator
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Language
 from bot.config.document import ConfigMistake
 from bot.config.repository_file import ParsedConfigFile, parse_config_file
@@ -57,8 +57,7 @@ _UNAVAILABLE_FILE_STATUSES = (403, 404, 410, 451)
 """
 
 
-@dataclass(frozen=True, slots=True)
-class ConfigCheckPlan:
+class ConfigCheckPlan(Record):
     """What is needed to read and check the configuration files of a pull request."""
 
     commit: str

@@ -6,7 +6,7 @@ The files are read at the start of a leader's term, whenever one may have change
 from collections.abc import Iterable, Iterator
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import DAY, FOREVER, HOUR, InstallationId, Instant, RepoName
 from bot.config.repository_file import build_config_file_record
 from bot.github.files.contents import build_contents_call, read_contents
@@ -29,8 +29,7 @@ FileChange = tuple[ConfigFileLocation, ConfigFile | None]
 """The place of a configuration file, and its new contents, or None if the file is gone."""
 
 
-@dataclass(frozen=True, slots=True)
-class _RepositoryAddress:
+class _RepositoryAddress(Record):
     """The name of a file's repository, and the installation through which ecos reads it."""
 
     installation: InstallationId

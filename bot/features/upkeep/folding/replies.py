@@ -3,7 +3,7 @@
 It uses the receipt of the newer reply, so that no reply is collapsed before its successor is on GitHub.
 """
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId, Index, Instant, IssueId
 from bot.features.upkeep.folding.write import MinimizeComment
 from bot.orchestrator.decide.gather import GatherDependencies
@@ -26,8 +26,7 @@ MAX_REPLIES_PER_THREAD = 20
 """The most replies that are remembered for one thread. Older ones are never collapsed."""
 
 
-@dataclass(frozen=True, slots=True)
-class AnswerReply:
+class AnswerReply(Record):
     """A reply of ecos that only answers questions, and so can become outdated."""
 
     comment: CommentId

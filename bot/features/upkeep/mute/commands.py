@@ -1,6 +1,5 @@
 """The commands ``/ecos mute`` and ``/ecos unmute``: their syntax, and what they do."""
 
-from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import FOREVER, Duration, Instant, Permission
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import format_duration_argument
@@ -14,7 +13,6 @@ from bot.record.message import MistakeKind, MistakeNoted
 from bot.state.feature_tables.silence import get_silence_end
 
 
-@dataclass(frozen=True, slots=True)
 class Mute(Command):
     """The command ``/ecos mute``, which keeps ecos from writing in this thread."""
 
@@ -22,7 +20,6 @@ class Mute(Command):
     """How long the mute lasts. ``None`` means until somebody unmutes the thread."""
 
 
-@dataclass(frozen=True, slots=True)
 class Unmute(Command):
     """The command ``/ecos unmute``, which lets ecos write in this thread again."""
 

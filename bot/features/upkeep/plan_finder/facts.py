@@ -3,7 +3,7 @@
 import json
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Index, Instant, IssueId, RepoId, TextId
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
@@ -25,8 +25,7 @@ class ListGapReason(StrEnum):
     """GitHub or ecos cut the list."""
 
 
-@dataclass(frozen=True, slots=True)
-class FileList:
+class FileList(Record):
     """The list of the plan files on a repository's base branch."""
 
     pushed_at: Instant

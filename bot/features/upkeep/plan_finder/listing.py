@@ -1,7 +1,7 @@
 """Asks GitHub for the plan files of a repository, and logs them."""
 
 import json
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import Instant, IssueId, RepoId
 from bot.features.upkeep.plan_finder.facts import FILE_LISTS, FileList, ListGapReason, PlanFilesListed

@@ -7,10 +7,11 @@ While another CI fails on a default branch, the commits since then are read too,
 """
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import replace
+from copy import replace
 from typing import Any, NamedTuple
 
-from bot.basics.frozen import dataclass, field
+from msgspec import Struct, field
+
 from bot.basics.vocabulary import DAY, Instant, RepoId
 from bot.features.upkeep.polling import webhooks
 from bot.features.upkeep.polling.repository import RepositoryPoll
@@ -48,8 +49,7 @@ class PolledCommit(NamedTuple):
     """The name of that branch, unless it is the default branch."""
 
 
-@dataclass(slots=True)
-class _CommitPollState:
+class _CommitPollState(Struct):
     """What is remembered between two polls of the CI results of one commit."""
 
     asked: Instant = Instant(0)

@@ -5,7 +5,7 @@ account. Its functions raise Outage.
 """
 
 from collections.abc import Callable, Iterable
-from dataclasses import replace
+from copy import replace
 from functools import partial
 
 from bot.basics.vocabulary import FOREVER, CommentId, Instant, IssueId, ItemKind, Relation

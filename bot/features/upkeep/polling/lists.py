@@ -1,10 +1,12 @@
 """Reads one list of a repository as far back as it has changed, and remembers what it showed."""
 
 from collections.abc import Awaitable, Callable
-from dataclasses import replace
+from copy import replace
 from hashlib import sha256
 
-from bot.basics.frozen import dataclass, field
+from msgspec import field
+
+from bot.basics.record import Record
 from bot.basics.vocabulary import FOREVER, Instant
 from bot.github import reader
 from bot.github.changes import ListEndpoint, ListEntry
@@ -20,8 +22,7 @@ GitHub lists no more workflow runs than this.
 """
 
 
-@dataclass(frozen=True, slots=True)
-class ListChanges[T]:
+class ListChanges[T](Record):
     """What one read of a list found."""
 
     new: list[ListEntry[T]] = field(default_factory=list)

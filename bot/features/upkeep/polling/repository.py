@@ -8,7 +8,7 @@ import json
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import DAY, FOREVER, DeliveryId, Instant, ItemKind
 from bot.features.upkeep.polling import comparing, threads, webhooks
 from bot.features.upkeep.polling.lists import ListChanges, ListReader
@@ -40,8 +40,7 @@ may lag.
 """
 
 
-@dataclass(frozen=True, slots=True)
-class _ItemSummary:
+class _ItemSummary(Record):
     """What an item's entry in the list of issues reveals about changes in the other lists."""
 
     at: Instant

@@ -4,9 +4,9 @@ Each repository has its own offset within the polling interval, so that the requ
 """
 
 from collections.abc import Mapping
-from dataclasses import replace
+from copy import replace
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import DAY, Duration, Instant, RepoId
 from bot.github.limits import MINUTE
 from bot.orchestrator.runtime.limits import PollingSettings
@@ -22,8 +22,7 @@ SLOWDOWN_FACTOR = 0.8
 GOLDEN_RATIO = (1 + 5**0.5) / 2
 
 
-@dataclass(frozen=True, slots=True)
-class PollSchedule:
+class PollSchedule(Record):
     """The polling intervals of one repository, and its offset within them."""
 
     items: Duration

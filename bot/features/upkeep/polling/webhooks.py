@@ -5,7 +5,9 @@ Each payload has the item as it is now, like a webhook that comes late.
 
 from collections.abc import Iterator, Mapping
 
-from bot.basics.frozen import dataclass, field, replace
+from msgspec import Struct, field
+
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import FOREVER, CommentId, Instant, ItemState, UserId, Visibility
 from bot.github.changes import ChangedComment, ChangedItem, IssueEvent, Json, LastEdit, ListEntry, Review
 from bot.github.ci import WorkflowRun
@@ -31,8 +33,7 @@ _COMMENT_WEBHOOKS = {
 """For each kind of comment, the name of its webhook and the key of the payload that holds the item."""
 
 
-@dataclass(frozen=True, slots=True)
-class PolledWebhook:
+class PolledWebhook(Record):
     """A webhook that polling has built for a change that it found."""
 
     name: str | None
@@ -49,8 +50,7 @@ class PolledWebhook:
     """Whether this is an edit of a text whose commands may never have been read."""
 
 
-@dataclass(frozen=True, slots=True)
-class PolledComment:
+class PolledComment(Record):
     """A comment of any kind that polling has fetched: an issue comment, a review comment or a review."""
 
     kind: CommentKind
@@ -81,8 +81,7 @@ class PolledComment:
         return self.updated_at != self.created_at
 
 
-@dataclass(frozen=True, slots=True)
-class ItemDifferences:
+class ItemDifferences(Record):
     """The respects in which an item in the state differs from the item on GitHub."""
 
     body: bool = False
@@ -94,8 +93,7 @@ class ItemDifferences:
     """Whether GitHub's last change is later than the one in the state."""
 
 
-@dataclass(slots=True)
-class ChangedThread:
+class ChangedThread(Struct):
     """An item that a poll found changed, with its new comments and events."""
 
     item: ListEntry[ChangedItem]
@@ -136,8 +134,7 @@ class ChangedThread:
         yield from (comment.node for comment in self.comments if comment.may_be_edited)
 
 
-@dataclass(frozen=True, slots=True)
-class PollWindow:
+class PollWindow(Record):
     """The time limits and other context with which one poll turns changes into webhooks."""
 
     since: Instant

@@ -11,9 +11,10 @@ from collections.abc import Awaitable, Callable, Iterable
 from functools import partial
 from hashlib import sha256
 
+from msgspec import Struct, field
+
 from bot.basics.backoff import compute_backoff
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass, field
 from bot.basics.vocabulary import HOUR, Duration, InstallationId, Instant, IssueId, RepoId
 from bot.features.upkeep.polling import comparing, schedule
 from bot.features.upkeep.polling.ci_results import CiResultPoll
@@ -62,8 +63,7 @@ MAX_WAIT_FOR_ITEM = Duration(20_000)
 """How long work waits for the poll that reads its item. After that, it goes on with what is stored."""
 
 
-@dataclass(slots=True)
-class _PolledRepository:
+class _PolledRepository(Struct):
     """The poller's bookkeeping for one repository."""
 
     poll: RepositoryPoll

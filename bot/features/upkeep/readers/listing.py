@@ -1,6 +1,6 @@
 """Asks GitHub who can read a private repository."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import UserId

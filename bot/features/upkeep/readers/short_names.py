@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, IssueId, RepoId, Visibility
 from bot.log.history import HistoryReader
 from bot.orchestrator.inputs.name_lookup import build_name_resolver

@@ -5,8 +5,9 @@ It asks GitHub even if webhooks arrive, since ecos does not subscribe to the eve
 
 from collections.abc import Iterable
 
+from msgspec import Struct
+
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Duration, Instant, RepoId, Visibility
 from bot.features.upkeep.readers.listing import fetch_reader_change
 from bot.features.upkeep.readers.short_names import find_revealed_texts, is_policy_inherited
@@ -38,8 +39,7 @@ DECISION_CHECK_INTERVAL = Duration(100)
 MAX_CONCURRENT_FETCHES = 4
 
 
-@dataclass(slots=True)
-class _FetchTimes:
+class _FetchTimes(Struct):
     """When the readers of one repository were last asked for, and when GitHub last answered."""
 
     repository: RepositorySnapshot

@@ -5,7 +5,6 @@ from collections.abc import Iterator
 from operator import attrgetter
 from typing import ClassVar
 
-from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import DAY, IssueId, Permission
 from bot.commands.arguments import ArgumentSlot, ParsedArguments
 from bot.commands.canonical import format_item_argument, format_source_argument
@@ -78,7 +77,6 @@ def _render_undo_choices(acts: tuple[UndoableAct, ...], item: IssueId, audience:
 MESSAGE_RENDERERS = (MessageRenderer(NothingUndone, _render_nothing_undone),)
 
 
-@dataclass(frozen=True, slots=True)
 class Undo(Command):
     """The command that reverts ecos's latest act at an item."""
 

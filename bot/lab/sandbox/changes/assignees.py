@@ -1,7 +1,7 @@
 """Assignees of issues and pull requests."""
 
 from collections.abc import Iterable
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import Instant, UserId
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind, Happening

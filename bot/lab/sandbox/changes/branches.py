@@ -1,7 +1,7 @@
 """Deletes branches, and closes or retargets the pull requests that use them."""
 
 from contextlib import suppress
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import Instant
 from bot.lab.sandbox.changes.change import By, Change, Effect, Happening

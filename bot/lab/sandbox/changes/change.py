@@ -1,7 +1,9 @@
 """The result of a change: the new store, what was done, and the events for the App."""
 
-from dataclasses import asdict, dataclass
-from typing import Literal
+from dataclasses import dataclass
+from typing import Literal, cast
+
+from msgspec import to_builtins
 
 from bot.basics.vocabulary import CommentId, InstallationId, IssueId, RepoId, UserId
 from bot.lab.sandbox.model.check_records import CheckRun, CommitStatus
@@ -60,7 +62,7 @@ class Effect:
     status: CommitStatus | None = None
 
     def json(self) -> Json:
-        return asdict(self)
+        return cast("Json", to_builtins(self))
 
 
 @dataclass(frozen=True, slots=True)

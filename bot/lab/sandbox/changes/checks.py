@@ -1,6 +1,6 @@
 """Check runs: written by their App, asked for again, and their buttons. Commit statuses."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind, Happening
 from bot.lab.sandbox.changes.tell import about

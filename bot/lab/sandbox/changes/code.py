@@ -2,7 +2,8 @@
 
 import re
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from bot.basics.vocabulary import Instant, IssueId, ItemKind, RepoId, RepoName, UserId
 from bot.lab.sandbox import acts

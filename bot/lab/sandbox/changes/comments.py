@@ -3,7 +3,7 @@
 Reviews and review comments are kinds of comments that only pull requests have.
 """
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import CommentId, Instant, ItemKind, Permission
 from bot.lab.sandbox.acts import Review

@@ -1,6 +1,6 @@
 """Dependencies: an issue blocked by another. Each change sends an event for both issues, in their repositories."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import Instant
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind, Happening

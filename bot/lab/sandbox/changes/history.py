@@ -1,6 +1,6 @@
 """Adds what has happened to the history, whether or not an App hears of it."""
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Instant, IssueId
 from bot.lab.sandbox.changes.change import Happening
 from bot.lab.sandbox.model.history import BranchMove, IssueEvent

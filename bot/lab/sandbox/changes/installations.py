@@ -1,6 +1,6 @@
 """Where the App is installed: created, suspended, deleted, and repositories added or removed."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import InstallationId, Instant, RepoId
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind, Happening

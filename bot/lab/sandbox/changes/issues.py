@@ -1,6 +1,7 @@
 """Issues and pull requests: opened, edited, closed, reopened, deleted, transferred."""
 
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 
 from bot.basics.vocabulary import Instant, IssueId, ItemKind, RepoId
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind

@@ -1,6 +1,6 @@
 """Reactions and labels. Reactions send no webhook; labels do."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import Instant, IssueId, UserId
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind, Happening

@@ -2,7 +2,7 @@
 checks passed.
 """
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import Instant, RepoId
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind, Happening

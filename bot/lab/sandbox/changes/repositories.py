@@ -1,6 +1,6 @@
 """Repositories: renamed, made private, public or internal, archived, unarchived, transferred, deleted; and roles."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import Permission, RepoName, Visibility
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind

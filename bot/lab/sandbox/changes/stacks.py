@@ -1,7 +1,7 @@
 """GitHub's own stacks: chains of pull requests, each based on the branch of the one below it."""
 
 from collections.abc import Iterable
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import Instant, IssueId
 from bot.lab.sandbox.changes.change import By, Change, Effect, EffectKind, Happening

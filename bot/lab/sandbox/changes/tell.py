@@ -1,7 +1,8 @@
 """Creates events about a repository and the items in it."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from bot.basics.vocabulary import ItemKind, UserId
 from bot.lab.sandbox.changes.change import Happening

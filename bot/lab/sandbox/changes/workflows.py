@@ -1,6 +1,6 @@
 """What CI reports: a commit status, a check run, or a workflow run with its jobs, whose checks GitHub Actions owns."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import Instant
 from bot.lab.sandbox import acts

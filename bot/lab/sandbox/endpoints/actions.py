@@ -1,7 +1,7 @@
 """GitHub Actions: workflow runs, their jobs and logs, and running them again (https://docs.github.com/rest/actions)."""
 
 import re
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import Permission
 from bot.lab.sandbox import log_storage

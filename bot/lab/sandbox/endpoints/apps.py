@@ -2,7 +2,7 @@
 
 import base64
 import hashlib
-from dataclasses import replace
+from copy import replace
 from typing import Any, cast
 
 from bot.basics.persistent_map import Map

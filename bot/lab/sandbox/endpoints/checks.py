@@ -1,7 +1,7 @@
 """Check runs, with GitHub's limits (https://docs.github.com/rest/checks/runs)."""
 
 from collections.abc import Mapping
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 from bot.basics.vocabulary import Instant

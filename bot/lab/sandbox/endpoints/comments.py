@@ -1,7 +1,7 @@
 """Comments on issues and pull requests, and the pin on one of them."""
 
 from collections.abc import Callable
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import CommentId
 from bot.lab.sandbox.acts import Review

@@ -2,7 +2,7 @@
 
 import re
 from base64 import urlsafe_b64decode
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import ItemKind, Permission, RepoName
 from bot.lab.sandbox.call import Call, Outcome, can_see, changed, reaches

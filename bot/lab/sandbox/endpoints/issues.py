@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Callable, Iterator
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import IssueId, ItemKind, Permission, RepoName, UserId
 from bot.lab.sandbox.call import Call, Outcome, can_see, changed

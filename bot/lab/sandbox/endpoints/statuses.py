@@ -1,6 +1,6 @@
 """Commit statuses, with GitHub's limits (https://docs.github.com/rest/commits/statuses)."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.lab.sandbox.call import Call, Outcome, changed
 from bot.lab.sandbox.changes import checks

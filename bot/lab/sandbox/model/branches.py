@@ -1,7 +1,8 @@
 """The two branches of a pull request: its head, and the base that it is to be merged into."""
 
 import re
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 
 from bot.basics.vocabulary import UserId
 from bot.lab.sandbox.model.commits import Draft, Files, ancestry, commit, is_default, parting, tip_of

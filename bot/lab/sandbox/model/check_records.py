@@ -1,6 +1,6 @@
 """Checks, workflows and the merge queue as frozen records; ``store.py`` keeps them."""
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId, RepoId, UserId
 
 CONCLUSIONS = (
@@ -33,8 +33,7 @@ STATES = ("error", "failure", "pending", "success")
 """Those of a commit status."""
 
 
-@dataclass(frozen=True, slots=True)
-class Annotation:
+class Annotation(Record):
     """A remark of a check on lines of a file. The names are those of GitHub's API, here and below."""
 
     path: str
@@ -48,16 +47,14 @@ class Annotation:
     end_column: int | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class Output:
+class Output(Record):
     title: str | None = None
     summary: str | None = None
     text: str | None = None
     annotations: tuple[Annotation, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
-class Button:
+class Button(Record):
     """One of a check's ``actions``."""
 
     label: str
@@ -65,8 +62,7 @@ class Button:
     identifier: str
 
 
-@dataclass(frozen=True, slots=True)
-class CheckRun:
+class CheckRun(Record):
     """``app``: the id of the App that owns it."""
 
     id: int
@@ -92,8 +88,7 @@ class CheckRun:
         return "success" if self.continues_on_error else self.conclusion
 
 
-@dataclass(frozen=True, slots=True)
-class CommitStatus:
+class CommitStatus(Record):
     id: int
     repo: RepoId
     sha: str
@@ -108,16 +103,14 @@ class CommitStatus:
         return self.context.casefold() == context.casefold()
 
 
-@dataclass(frozen=True, slots=True)
-class Required:
+class Required(Record):
     """A check that must pass before a merge; ``app``: the only App whose check counts, if not any."""
 
     check: str
     app: int | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class Queued:
+class Queued(Record):
     """A pull request in the merge queue: its ``head``, and the ``group`` commit that was made from it on ``base``."""
 
     pull: IssueId
@@ -128,8 +121,7 @@ class Queued:
     given_up: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class WorkflowRun:
+class WorkflowRun(Record):
     """A run of GitHub Actions that one job decides. ``number`` counts the runs of one workflow.
 
     ``jobs``: the id of the job in each attempt, oldest first. A job has the id and the state of its check run.

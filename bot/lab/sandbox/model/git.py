@@ -3,13 +3,12 @@
 from collections.abc import Mapping
 from typing import Protocol
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, RepoId
 from bot.lab.sandbox.model.tree import Entry, Tree
 
 
-@dataclass(frozen=True, slots=True)
-class Signature:
+class Signature(Record):
     login: str
     at: Instant
     message: str

@@ -1,13 +1,12 @@
 """What GitHub remembers of past changes: issue events, the last edit of each text, and the pushes."""
 
-from bot.basics.frozen import dataclass
 from bot.basics.persistent_map import Map
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId, RepoId, UserId
 from bot.lab.sandbox.model.records import Stamp
 
 
-@dataclass(frozen=True, slots=True)
-class IssueEvent:
+class IssueEvent(Record):
     """``other``: the other end of a relation. ``titles``: before and after a renaming."""
 
     id: int
@@ -20,8 +19,7 @@ class IssueEvent:
     titles: tuple[str, str] | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class BranchMove:
+class BranchMove(Record):
     """A push that has moved, made or deleted the branch with the whole name ``ref``."""
 
     ref: str
@@ -31,8 +29,7 @@ class BranchMove:
     made: Stamp
 
 
-@dataclass(frozen=True, slots=True)
-class History:
+class History(Record):
     """``events`` and ``moves``: oldest first. ``edits``: by node id."""
 
     events: Map[RepoId, tuple[IssueEvent, ...]] = Map()

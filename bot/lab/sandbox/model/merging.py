@@ -1,6 +1,7 @@
 """Which checks a repository requires before a merge, and which of them a commit has not passed."""
 
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from typing import Literal
 
 from bot.basics.vocabulary import Instant, RepoId, Visibility

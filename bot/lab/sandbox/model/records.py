@@ -4,8 +4,8 @@ from collections.abc import Mapping
 from hashlib import sha256
 from typing import Literal
 
-from bot.basics.frozen import dataclass
 from bot.basics.persistent_map import Map
+from bot.basics.record import Record
 from bot.basics.vocabulary import (
     CommentId,
     DeliveryId,
@@ -34,16 +34,14 @@ BODY_LIMIT = 65_536
 """The most characters that GitHub accepts in a body."""
 
 
-@dataclass(frozen=True, slots=True)
-class Stamp:
+class Stamp(Record):
     """Who did it, and when."""
 
     by: UserId
     at: Instant
 
 
-@dataclass(frozen=True, slots=True)
-class User:
+class User(Record):
     """``free``: on the free plan, where only public repositories have rules."""
 
     id: UserId
@@ -53,8 +51,7 @@ class User:
     free: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class Repository:
+class Repository(Record):
     """``is_strict``: a pull request must be up to date with the default branch. ``admins_pass``: its rules do not
     bind administrators, as is the default for branch protection. ``needs_linear_history``: that branch takes no
     merge commit. ``pushers``: if set, the only people besides administrators who may push to it.
@@ -92,8 +89,7 @@ class Repository:
     """Why GitHub has blocked the repository, if it has: a key of ``STATUS_BY_BLOCK_REASON``."""
 
 
-@dataclass(frozen=True, slots=True)
-class Commit:
+class Commit(Record):
     """``pull``: the pull request that brought it. ``merges``: its second parent.
 
     ``is_signed``: GitHub has made and signed it, or it was pushed with a signature. Each signature counts as verified.
@@ -123,8 +119,7 @@ class Commit:
         return extract_files(self.tree)
 
 
-@dataclass(frozen=True, slots=True)
-class Ref:
+class Ref(Record):
     """Names a branch of a repository, or of the fork that ``fork`` owns."""
 
     repo: RepoId
@@ -132,8 +127,7 @@ class Ref:
     fork: UserId | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class Branch:
+class Branch(Record):
     """The branch of a pull request: its newest commit, and the one it is based on. ``merged``: what merging made.
 
     ``into``: the name of the branch that it is to be merged into. ``stack``: the numbers of the pull requests in its
@@ -153,8 +147,7 @@ class Branch:
         return self.ref.fork is not None
 
 
-@dataclass(frozen=True, slots=True)
-class Issue:
+class Issue(Record):
     """An issue or pull request. Only pull requests have a ``branch``, and may have ``merged_at``."""
 
     id: int
@@ -177,8 +170,7 @@ class Issue:
     is_locked: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class DiffAnchor:
+class DiffAnchor(Record):
     """The line on which a review comment was written. ``hunk`` is the diff up to that line."""
 
     path: str
@@ -187,8 +179,7 @@ class DiffAnchor:
     hunk: str
 
 
-@dataclass(frozen=True, slots=True)
-class Comment:
+class Comment(Record):
     """At most one comment of an issue has a ``pin``. A review has a ``verdict``, and the ``commit`` that it is of."""
 
     id: CommentId
@@ -210,8 +201,7 @@ Target = IssueId | CommentId
 """What a reaction belongs to."""
 
 
-@dataclass(frozen=True, slots=True)
-class Reaction:
+class Reaction(Record):
     id: int
     on: Target
     author: UserId
@@ -219,8 +209,7 @@ class Reaction:
     created_at: Instant
 
 
-@dataclass(frozen=True, slots=True)
-class Label:
+class Label(Record):
     id: int
     repo: RepoId
     name: str
@@ -228,8 +217,7 @@ class Label:
     description: str | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class App:
+class App(Record):
     """The GitHub App under test. ``public_key`` is a PEM; ``user`` is its bot account."""
 
     id: int
@@ -253,8 +241,7 @@ class App:
         return sha256(f"client/{self.webhook_secret}".encode()).hexdigest()[:40]
 
 
-@dataclass(frozen=True, slots=True)
-class Authorization:
+class Authorization(Record):
     """A sign-in whose code is not yet exchanged. ``challenge`` is empty without PKCE."""
 
     user: UserId
@@ -263,8 +250,7 @@ class Authorization:
     at: Instant
 
 
-@dataclass(frozen=True, slots=True)
-class Installation:
+class Installation(Record):
     """``repositories`` is None if the App is installed on all of the account's.
 
     While the installation is ``suspended``, its tokens do not work, and it gets no webhooks.
@@ -278,8 +264,7 @@ class Installation:
     suspended: Stamp | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class Token:
+class Token(Record):
     text: str
     installation: InstallationId
     repositories: frozenset[RepoId] | None
@@ -287,8 +272,7 @@ class Token:
     expires_at: Instant
 
 
-@dataclass(frozen=True, slots=True)
-class Attempt:
+class Attempt(Record):
     """One attempt to send a delivery; ``status`` is None until it has ended, 0 if it was lost.
 
     ``listed``: GitHub does not show it before this time.
@@ -301,8 +285,7 @@ class Attempt:
     listed: Instant
 
 
-@dataclass(frozen=True, slots=True)
-class Delivery:
+class Delivery(Record):
     """One event for the App with every attempt to send it, oldest first."""
 
     guid: DeliveryId
@@ -315,8 +298,7 @@ class Delivery:
     attempts: tuple[Attempt, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
-class Links:
+class Links(Record):
     """The addresses of this GitHub: origin of the web pages and root of the API, without a trailing slash."""
 
     web: str = "https://github.com"

@@ -4,7 +4,8 @@ It keeps both directions consistent. Its callers check limits and rights.
 """
 
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import IssueId

@@ -1,7 +1,7 @@
 """GitHub deletes workflow runs, check runs and commit statuses after 90 days, and tells nobody."""
 
-from bot.basics.frozen import replace
 from bot.basics.persistent_map import Map
+from bot.basics.record import replace
 from bot.basics.vocabulary import DAY, Instant
 from bot.lab.sandbox.model.store import Store
 

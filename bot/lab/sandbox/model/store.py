@@ -5,8 +5,10 @@ The store only keeps and finds records: it checks no rights and sends nothing.
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import dataclass, field, replace
+from msgspec import field
+
 from bot.basics.persistent_map import Map
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import CommentId, DeliveryId, InstallationId, IssueId, Permission, RepoId, RepoName, UserId
 from bot.lab.sandbox.model.check_records import CheckRun, CommitStatus, Queued, Required, WorkflowRun
 from bot.lab.sandbox.model.git import Git
@@ -35,8 +37,7 @@ from bot.record.comment import CommentKind, split_comment_id
 FIRST_ID = 1_000_001
 
 
-@dataclass(frozen=True, slots=True)
-class Store:
+class Store(Record):
     """``names`` also has the old names of renamed repositories; ``places``: issues by database id.
 
     ``tips``: the newest commit of each branch that has one; ``proposed``: the pull requests from each branch;

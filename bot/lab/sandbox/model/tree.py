@@ -5,8 +5,8 @@ from collections import defaultdict
 from collections.abc import Mapping
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
 from bot.basics.persistent_map import Map
+from bot.basics.record import Record
 
 
 class Mode(StrEnum):
@@ -18,8 +18,7 @@ class Mode(StrEnum):
     SUBMODULE = "160000"
 
 
-@dataclass(frozen=True, slots=True)
-class Entry:
+class Entry(Record):
     content: bytes
     """The content of a file, the target of a symbolic link, or the id of a submodule's commit."""
     mode: Mode = Mode.FILE

@@ -7,11 +7,10 @@ from pathlib import Path
 
 import yaml
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 
 
-@dataclass(frozen=True, slots=True)
-class Work:
+class Work(Record):
     """Crossref knows it if it has a ``doi``, and arXiv if it has an id there.
 
     Of a DOI of another ``agency``, Crossref knows only that.

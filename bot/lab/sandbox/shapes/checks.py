@@ -1,7 +1,8 @@
 """Check runs, and the suite that holds all runs of one App for one commit. Commit statuses."""
 
-from dataclasses import asdict
 from urllib.parse import quote
+
+from msgspec.structs import asdict
 
 from bot.basics.vocabulary import RepoId
 from bot.lab.sandbox.model.check_records import Annotation, CheckRun, CommitStatus

@@ -1,6 +1,6 @@
 """Pull requests, their reviews, and comments on diffs."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.errors import BrokenInvariant
 from bot.basics.vocabulary import IssueId, RepoId

@@ -4,7 +4,8 @@ This file only parses it. ``seed.py`` finds names that do not fit together.
 """
 
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from bot.basics.vocabulary import PERMISSIONS_BY_ROLE_NAME, Instant, Permission, RepoName, Visibility
 from bot.lab.sandbox.model.records import MAIN, MERGE_METHODS

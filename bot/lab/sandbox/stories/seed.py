@@ -1,6 +1,7 @@
 """Makes a store from a story's ecosystem: everything that exists before the first act."""
 
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 
 from cryptography.hazmat.primitives.asymmetric import rsa
 from cryptography.hazmat.primitives.serialization import (

@@ -3,7 +3,7 @@
 import json
 import re
 from base64 import urlsafe_b64encode
-from dataclasses import replace
+from copy import replace
 from hashlib import sha256
 from urllib.parse import urlencode
 

@@ -4,7 +4,7 @@ import hashlib
 import json
 import re
 from collections.abc import Mapping
-from dataclasses import replace
+from copy import replace
 from typing import Any
 from urllib.parse import urlencode, urlsplit
 

@@ -4,7 +4,7 @@ from collections import deque
 from collections.abc import Sequence
 from functools import partial
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Instant, ReplicaId
 from bot.consensus.pbft import messages as m
 from bot.consensus.pbft.member import PbftMember

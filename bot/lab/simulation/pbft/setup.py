@@ -1,7 +1,8 @@
 """What a seed decides for a PBFT group, besides the faults: the protocol's sizes, who lies, and how."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass, fields, replace
+from copy import replace
+from dataclasses import dataclass, fields
 from enum import StrEnum
 
 from bot.consensus.pbft.committee import MIN_REPLICAS

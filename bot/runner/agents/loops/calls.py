@@ -1,7 +1,8 @@
 """Puts an agent's tool calls together from its events, in which a call and its result come apart."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from typing import Any
 
 from bot.basics.nested import get_nested_value

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import replace
+from copy import replace
 
 from bot.config.variables import is_credential
 from bot.runner.agents.environment import FIXED_VARIABLES, select_base_variables

@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.record.proof import ModelReview
 from bot.runner.attempt.reviewing.answer import list_named_paths
 from bot.runner.git.diff import FileChange, list_hunks, read_diff, read_patch

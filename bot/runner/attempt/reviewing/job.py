@@ -1,6 +1,7 @@
 """Lets a reviewer's agent examine one commit in a checkout of its own, and takes its answer."""
 
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 

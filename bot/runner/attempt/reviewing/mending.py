@@ -1,9 +1,9 @@
 """Gives an author one chance to answer a review or to mend broken files, and takes back a mend that fails."""
 
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
-from bot.basics import frozen
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import Language
 from bot.findings.of_commits import has_objections
@@ -122,7 +122,7 @@ class MendingChance:
     def add_answer(self, files: FileCheck) -> FileCheck:
         """Return ``files`` with the reason that the author gave for the faults that remain."""
         answer = self._files.read_saved_attempt().answer_on_files
-        return frozen.replace(files, agent_reason=answer) if answer and files.broken else files
+        return replace(files, agent_reason=answer) if answer and files.broken else files
 
     async def run(
         self, workspace: Workspace, surroundings: Surroundings, context: ContextReport, complaints: Complaints
@@ -245,7 +245,7 @@ class MendingChance:
         if complaints.files:
             self._files.update_attempt(answer_on_files=objection)
         if complaints.review and (reviews := self._files.read_saved_attempt().reviews):
-            reviews.answered = frozen.replace(complaints.review, objection=objection)
+            reviews.answered = replace(complaints.review, objection=objection)
             reviews.is_objection_unread = bool(objection)
             self._files.update_attempt(reviews=reviews)
 

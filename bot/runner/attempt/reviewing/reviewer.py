@@ -1,9 +1,8 @@
 """Decides whether a tested commit needs a review, and remembers the reviews until the work is published."""
 
 from contextlib import suppress
-from dataclasses import replace
+from copy import replace
 
-from bot.basics import frozen
 from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.record.proof import ModelReview, ReviewFailure
 from bot.runner.agents import launch, supervise
@@ -82,7 +81,7 @@ class WorkReviewer:
             await self._branch_lock.release_for_review()
             await self._review_and_save(job, saved, start=start, tree=tree)
         objection = saved.answered.objection if saved.answered else ""
-        return saved.newest and frozen.replace(
+        return saved.newest and replace(
             saved.newest,
             objection=objection,
             had_round=saved.answered is not None,

@@ -3,7 +3,7 @@
 import asyncio
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
-from dataclasses import replace
+from copy import replace
 
 from bot.record.proof import UnpublishedChange, UnpublishedReason
 from bot.runner.git.changes import CheckedChanges

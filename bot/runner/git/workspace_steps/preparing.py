@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 from contextlib import nullcontext
-from dataclasses import replace
+from copy import replace
 
 from bot.runner.git import rebasing, reverting
 from bot.runner.git.branches import (

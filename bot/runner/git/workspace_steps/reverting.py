@@ -1,6 +1,6 @@
 """Takes merged work out of the files of a workspace."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.record.reverts import RevertTask
 from bot.runner.git import rebasing, reverting

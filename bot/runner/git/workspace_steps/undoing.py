@@ -2,8 +2,7 @@
 
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
-from copy import deepcopy
-from dataclasses import replace
+from copy import deepcopy, replace
 
 from bot.record.proof import UnpublishedReason
 from bot.runner.git import starting_over

@@ -1,7 +1,8 @@
 """Tests a base branch for a preflight, or looks whether the cause of a known problem may have gone."""
 
 import asyncio
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from bot.basics.errors import EcosError
 from bot.runner.github.remote import RemoteRepository

@@ -2,7 +2,7 @@
 
 import platform
 from collections.abc import Sequence
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.errors import EcosError, UserMistake
 from bot.record.draft import CrewFault

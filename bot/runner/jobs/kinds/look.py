@@ -2,7 +2,7 @@
 
 import asyncio
 from collections.abc import Sequence
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.errors import Outage
 from bot.record.looks import MAX_NAMED_PATHS, CopyState, NamedPaths, Sighting

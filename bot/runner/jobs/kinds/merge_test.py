@@ -6,7 +6,7 @@ No agent takes part, and nothing is pushed.
 import time
 from functools import partial
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueRef, RepoName
 from bot.record.pins import PinRehearsal
 from bot.record.proof import MAX_COMMAND_CHARS, CommitProof, clean_proof

@@ -1,7 +1,8 @@
 """Moves the pins of a pull request to the merged work of its libraries, or tells the bot what that waits for."""
 
 from contextlib import suppress
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 
 from bot.basics.vocabulary import IssueRef, PinStage, RepoName
 from bot.record.pins import KeptPin

@@ -1,7 +1,7 @@
 """Lets the reviewer compare the pull requests of a joint run with its plan, and reports the findings."""
 
 import asyncio
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake

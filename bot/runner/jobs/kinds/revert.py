@@ -4,7 +4,7 @@ Each try begins with what the branch has now, so it may be killed at any moment,
 """
 
 from collections.abc import Sequence
-from dataclasses import replace
+from copy import replace
 from functools import partial
 
 from bot.basics.vocabulary import IssueRef, Language, RepoName

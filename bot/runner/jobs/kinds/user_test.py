@@ -4,7 +4,7 @@ The repository's own installer fetches the library, from a copy whose default br
 """
 
 from collections.abc import Sequence
-from dataclasses import replace
+from copy import replace
 
 from bot.record.proof import MAX_COMMAND_CHARS
 from bot.runner.agents.launch import CannotStart

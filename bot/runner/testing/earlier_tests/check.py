@@ -4,7 +4,7 @@ from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, field
 from pathlib import PurePosixPath
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.record.proof import EarlierTestsCheck, EarlierTestsOutcome, SuiteCounts
 from bot.runner.git.program import Git
 from bot.runner.testing.comparison import NewFailure, compare_runs

@@ -1,7 +1,8 @@
 """Says which passing tests a commit has removed, and names them as a run does. Pure."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from bot.runner.testing.earlier_tests.own_tests import OwnTests
 from bot.runner.testing.results import SuiteRun

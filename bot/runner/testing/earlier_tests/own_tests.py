@@ -1,7 +1,8 @@
 """Says which tests the agents of an issue have added, and a repair may therefore remove or rewrite. Pure."""
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 
 from bot.runner.git.tree_entries import TreeEntry
 from bot.runner.testing.comparison import compare_runs

@@ -2,7 +2,8 @@
 
 import time
 from collections.abc import Awaitable
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from bot.basics.errors import Outage
 from bot.runner.agents.launch import CannotStart, LaunchJob

@@ -1,7 +1,8 @@
 """Finds the files from which an agent started, so that a merge of the base or a revert is not taken for its change."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from bot.record.reverts import MergedChange
 from bot.runner.git.clone import BareClone

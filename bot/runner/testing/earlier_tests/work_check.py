@@ -1,11 +1,10 @@
 """Checks the commit of an attempt: against which tests, with which counts, and what a repair has restored."""
 
-import dataclasses
 from collections.abc import Sequence
 from contextlib import suppress
+from copy import replace
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import replace
 from bot.record.proof import EarlierTestsCheck, EarlierTestsOutcome, SuiteCounts
 from bot.record.reverts import MergedChange
 from bot.runner.git.diff import read_diff
@@ -52,7 +51,7 @@ class WorkChecker:
         # It is not known which test has failed in a check on GitHub, so any change of one might hide that failure.
         may_change_own_tests = job and job.repair_number and "checks-failed" not in job.needs_repair
         self._history = OwnHistory(job, self._checker, self._starts) if job and may_change_own_tests else None
-        self._single_run_checker = dataclasses.replace(self._checker, confirms_failures=False)
+        self._single_run_checker = replace(self._checker, confirms_failures=False)
 
     async def check(self) -> EarlierTestsCheck:
         """Return what the earlier tests say. A fault of the machine is an outcome, and is not raised."""
@@ -82,7 +81,7 @@ class WorkChecker:
             starts = [await self._starts.remove_merges(start, self._job.revert.changes) for start in starts]
             # A file with a conflict still has the tests of that work.
             added = await self._read_added_tests(self._job.revert.changes)
-            self._checker = dataclasses.replace(self._checker, removable_tests=added, rewritable_tests=added)
+            self._checker = replace(self._checker, removable_tests=added, rewritable_tests=added)
         checks = [await self._check_from(start, has_conflict=len(starts) > 1) for start in starts]
         check = max(checks, key=_rank_doubt)
         start = starts[checks.index(check)]
@@ -142,7 +141,7 @@ class WorkChecker:
         if self._history and changed_files:
             removable = await self._history.read_removable_tests(start)
             if has_conflict:  # A resolution must keep what both sides do.
-                checker = dataclasses.replace(checker, removable_tests=removable)
+                checker = replace(checker, removable_tests=removable)
             elif changed_files & {*removable.earlier_files, *(test.path for test in removable.tests)}:
                 return await self._check_changed_own_tests(self._history, start, removable, changed_files)
         return await checker.check(start, self._commit, self._own_report)
@@ -156,7 +155,7 @@ class WorkChecker:
             return await self._checker.check(start, self._commit, self._own_report)
         own_run = self._checker.own_run
         rewritable = (await history.read_rewritable_tests(start)).keep_passing(start_run, own_run)
-        checker = dataclasses.replace(
+        checker = replace(
             self._checker, removable_tests=removable.keep_passing(start_run, own_run), rewritable_tests=rewritable
         )
         earlier_files = {path: entry for path, entry in rewritable.earlier_files.items() if path in changed_files}
@@ -229,7 +228,7 @@ class WorkChecker:
             removable = (
                 await self._history.read_removable_tests(start, until=weakening) if self._history else OwnTests()
             )
-            checker = dataclasses.replace(self._single_run_checker, removable_tests=removable)
+            checker = replace(self._single_run_checker, removable_tests=removable)
             restoration = await checker.check(before, self._commit, self._own_report)
             if not has_passed(restoration):
                 return check

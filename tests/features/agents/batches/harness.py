@@ -1,6 +1,6 @@
 """A plan for some public repositories, with a test that plays the runner of its look."""
 
-from dataclasses import replace
+from copy import replace
 
 from msgspec import convert
 

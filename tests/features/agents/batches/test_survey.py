@@ -1,6 +1,6 @@
 """`--look` and `--copy` propose issues only where something would change, and show why."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """Strict rules for agents, and a harness that applies given rules."""
 
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits

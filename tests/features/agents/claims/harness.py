@@ -3,7 +3,7 @@
 import asyncio
 import json
 from collections.abc import Awaitable
-from dataclasses import replace
+from copy import replace
 from functools import partial
 from typing import Any
 

@@ -1,6 +1,6 @@
 """``agent_rules``: what agents may take and read, with webhooks and with polling."""
 
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 import pytest

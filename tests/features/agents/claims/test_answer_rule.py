@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Permission
 from bot.features.agents.claims.hold_facts import AnswerSubmitted, LinesCounted, NoChangeConfirmed
 from bot.features.agents.claims.holds.answers import track_answers

@@ -4,7 +4,7 @@ from functools import partial
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import HOUR, IssueRef, ItemState, Permission, Relation, UserId
 from bot.features.agents.claims.barriers import BarrierChecker
 from bot.features.agents.claims.discoveries.filing import FILING_TIMES, MAX_FILED_ISSUES_PER_DAY

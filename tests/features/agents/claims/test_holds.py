@@ -1,6 +1,6 @@
 """Agents mark issues as blocked, split them, ask questions, and report how they finished."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """Skills, capacity and offers, on virtual time."""
 
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 import pytest

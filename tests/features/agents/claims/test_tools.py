@@ -1,7 +1,7 @@
 """What is ready and why, the context of an issue, notes, and discovered issues."""
 
 import json
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 import pytest

@@ -1,6 +1,6 @@
 """Long polling with ``next`` and inbox events for claim holders, at a follower and without webhooks."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

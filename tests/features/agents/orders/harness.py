@@ -1,6 +1,6 @@
 """An order over some public repositories, with a test that plays the runner."""
 
-from dataclasses import replace
+from copy import replace
 
 from msgspec import convert
 

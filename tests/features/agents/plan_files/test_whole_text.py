@@ -1,7 +1,7 @@
 """The whole text of a file reaches the planner and the agents, although its master issue has only an outline."""
 
 import re
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

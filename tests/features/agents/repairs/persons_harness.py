@@ -1,6 +1,6 @@
 """A harness with a pull request that a person has opened, in which the test plays the runner."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import Permission
 from bot.features.agents.runs.turns.finder import TurnFinder

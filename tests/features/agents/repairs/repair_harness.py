@@ -1,6 +1,6 @@
 """A harness in which an agent delivers a pull request, and CI and reviewers respond to it."""
 
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 from bot.api.arguments import JsonObject

@@ -1,6 +1,6 @@
 """A remark reaches the agent of the issue that it was made for, and no other, wherever it was written."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

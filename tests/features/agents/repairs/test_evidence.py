@@ -3,7 +3,7 @@ runner's prompt.
 """
 
 import json
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

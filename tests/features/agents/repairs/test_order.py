@@ -1,6 +1,6 @@
 """A repair does not depend on the order in which ecos learns of pushes and reviews."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

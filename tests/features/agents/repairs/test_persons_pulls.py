@@ -1,6 +1,6 @@
 """The repair of a person's pull request on the simulated GitHub, where the test plays the runner."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """Repairs without webhooks, as an App and with a user's token."""
 
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 import pytest

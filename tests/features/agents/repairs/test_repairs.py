@@ -1,6 +1,6 @@
 """Which pull requests need repair, who gets them, and when that ends."""
 
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 import pytest

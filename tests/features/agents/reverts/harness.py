@@ -1,6 +1,6 @@
 """A merged plan over three repositories, each of which uses the one before, on virtual time."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import RepoName
 from bot.lab.sandbox import acts

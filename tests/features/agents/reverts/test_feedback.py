@@ -2,7 +2,7 @@
 
 import asyncio
 import re
-from dataclasses import replace
+from copy import replace
 from html import unescape
 
 import pytest

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.features.agents.reverts.listing import fetch_revert_list
 from bot.github.port import GitHubAnswer, NoAnswer
 from tests.features.agents.reverts.harness import RevertHarness

@@ -1,6 +1,6 @@
 """An issue that a person has reopened stays open after the revert of its work."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """All views say that merged work is reverted, once the last of it is out."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,7 +1,7 @@
 """A harness whose runner collects a plan's work in one branch per repository, as ``ecos run PLAN --together`` does."""
 
 import asyncio
-from dataclasses import replace
+from copy import replace
 
 from bot.features.agents.runs.operations import PREVIEW
 from bot.lab.sandbox import acts

@@ -1,6 +1,6 @@
 """A strict policy under which agents take only issues with a label."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.record.policy import AgentRules
 from tests.features.agents.claims.harness import AGENTS

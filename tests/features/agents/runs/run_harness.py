@@ -1,6 +1,6 @@
 """A harness in which the test plays the slots of a runner, and calls ecos with the rights of the terminal."""
 
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 from bot.features.agents.runs.service.pull_lookups import MIN_CONFLICT_POLL_INTERVAL

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import DAY, IssueId, ItemState, Relation
 from bot.features.agents.runs import rules
 from bot.features.agents.runs.bookings.limits import build_budget

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import ItemState
 from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.runs.service.units import (

@@ -1,6 +1,6 @@
 """A runner needs the label `agent-ready` or a request, unless the policy says `label: false`."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

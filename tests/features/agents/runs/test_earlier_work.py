@@ -1,6 +1,6 @@
 """The prompt has the notes and summaries of the issue's blockers, if its readers may see their code."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

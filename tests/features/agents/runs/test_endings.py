@@ -1,6 +1,6 @@
 """What follows from refused content, failed signing, a repair that broke off, and a second branch."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

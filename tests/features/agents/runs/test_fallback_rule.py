@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.runs.fallbacks import can_run_soon, choose_profile
 from bot.record.clients import AgentAttemptEnding as Ending

@@ -1,6 +1,6 @@
 """The bot hands a profile's work to its fallback, within that one's limits and rights."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

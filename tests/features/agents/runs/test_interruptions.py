@@ -1,10 +1,9 @@
 """What stops a running attempt, so that it spends and pushes no more."""
 
-import dataclasses
+from copy import replace
 
 import pytest
 
-from bot.basics.frozen import replace
 from bot.basics.vocabulary import ItemKind, ItemState, Relation
 from bot.features.agents.runs.service.interruptions import (
     explain_publishing_delay,
@@ -180,7 +179,7 @@ def test_heartbeat_stops_an_attempt_whose_issue_somebody_elses_pull_request_clos
     "rows", [build_agent_rows(WEB_NAME), [(RIVAL, SINGLE_ROW_KEY, RivalInstallation(ISSUE, 0))]], ids=["right", "rival"]
 )
 async def test_attempt_is_ended_and_not_resumed_if_it_could_not_start_now(rows):
-    caller = dataclasses.replace(await build_runner([REQUESTED, *rows]), holder=SLOT)
+    caller = replace(await build_runner([REQUESTED, *rows]), holder=SLOT)
     calls = RecordingCalls(caller.state)
 
     assert await AttemptStarter(calls, None, None)._resume_attempt(caller, None) is None

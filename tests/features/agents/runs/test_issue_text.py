@@ -1,6 +1,6 @@
 """Nothing is published for an issue that has changed since its agent read it."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.features.agents.runs.bookings.decisions import MAX_READING_TIME, decide_booking_call
 from bot.features.agents.runs.bookings.facts import JobStartCalled, JobUseCalled
 from bot.features.agents.runs.bookings.limits import build_budget

@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, Language
 from bot.features.agents.runs.jobs.moving_merges import MAX_SHORT_CI, list_moving_pulls
 from bot.features.agents.runs.jobs.waits import GRACE_CHECKS, RETURN_CHECKS, _find_untold_request, settle_wait

@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.features.agents.runs.jobs.waits import MAX_AGE_FOR_COMMENT, JobWaitSeen, decide_job_wait
 from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox import acts

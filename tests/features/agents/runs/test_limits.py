@@ -1,6 +1,6 @@
 """Limits hold over restarts, slots and issues, and only a person lifts them."""
 
-from dataclasses import replace
+from copy import replace
 from random import Random
 
 import pytest

@@ -1,6 +1,6 @@
 """A pull request from the base that the policy names gets no push."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

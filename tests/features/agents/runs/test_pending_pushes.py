@@ -1,6 +1,6 @@
 """The bot completes the push of a failed attempt only if GitHub shows that very work."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

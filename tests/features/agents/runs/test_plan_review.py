@@ -1,6 +1,6 @@
 """When the bot gives out the review of a whole plan, what the reviewer gets, and how the result is described."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Language
 from bot.features.agents.claims.of_repairs.facts import ConflictSeen
 from bot.features.agents.runs.head_tests.check import render_tests_check

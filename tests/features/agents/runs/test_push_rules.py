@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import ItemKind, ItemState, Relation
 from bot.features.agents.runs.facts import EndCalled
 from bot.features.agents.runs.joint_facts import MemberChanged

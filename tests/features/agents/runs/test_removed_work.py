@@ -1,6 +1,6 @@
 """ecos notices work that a person takes out of a runner's pull request, and does not count its issue as done."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Relation
 from bot.features.agents.runs.service.handlers import _find_attempts_by_token, _should_log_heartbeat
 from bot.features.agents.runs.service.reviews import record_review_use

@@ -1,7 +1,7 @@
 """What people see of agent runs: the comment on the issue, the brief, and the metrics. Time is virtual."""
 
 import re
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 import pytest

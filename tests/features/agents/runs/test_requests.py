@@ -1,6 +1,6 @@
 """An issue that the operator names needs no label. The policy is that of `ecos init`."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

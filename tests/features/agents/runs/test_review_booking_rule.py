@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.features.agents.runs.bookings.decisions import (
     MAX_READING_TIME,
     MAX_REVIEWS_PER_ATTEMPT,

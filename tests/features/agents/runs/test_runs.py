@@ -1,7 +1,7 @@
 """Which jobs a runner gets, when it must stop them, and what follows from each way in which an attempt ends."""
 
 from collections.abc import Callable
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

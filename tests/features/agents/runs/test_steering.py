@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import HOUR
 from bot.features.agents.runs.steering.refusals import RefusalReason
 from bot.features.agents.runs.steering.starting import StartListed, decide_start, list_start

@@ -1,6 +1,6 @@
 """A reply about a run names a command that its reader can type: in a terminal, or in a comment."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -5,7 +5,7 @@ from collections import Counter
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import DAY, IssueId
 from bot.features.agents.runs.bookings.decisions import ReviewRefusal, book_review, decide_job_start
 from bot.features.agents.runs.bookings.facts import JobStartCalled, ReviewStartCalled

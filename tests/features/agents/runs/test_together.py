@@ -1,7 +1,7 @@
 """Joint runs: a plan's issues share one pull request per repository and build on each other before any merge."""
 
 import random
-from dataclasses import replace
+from copy import replace
 from graphlib import TopologicalSorter
 
 import pytest

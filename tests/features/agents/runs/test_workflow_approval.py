@@ -1,6 +1,6 @@
 """Who can approve a change of workflows, and for which content. The test plays the runner."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

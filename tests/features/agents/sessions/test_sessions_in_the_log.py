@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import DAY, Duration, Instant, Language, TextId, Visibility
 from bot.features.agents.sessions import transfer
 from bot.features.agents.sessions.inbounds import SessionCalled

@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Permission, Relation
 from bot.features.agents.proposals.facts import SPLIT_ISSUES, SPLITS, NewDependency, Split, SplitPart
 from bot.features.agents.proposals.texts import SplitMistake, SplitRefused

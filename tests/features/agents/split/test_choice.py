@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import PinKind, RepoName, Visibility
 from bot.features.agents.plan_files.arguments import TypedPlan
 from bot.features.agents.plan_files.placement import build_typed_scope, place_typed_plan

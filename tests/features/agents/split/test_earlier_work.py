@@ -1,6 +1,6 @@
 """A planner gets the items that a plan names, and an approval says which unmerged work it will wait for."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

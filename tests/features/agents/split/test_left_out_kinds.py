@@ -1,6 +1,6 @@
 """Why a model gives lines no issue, the file paths in its issues, and requests to revise a split."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """A step for a person keeps its mark in a proposal, has its place in the order, and is filed with its label."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

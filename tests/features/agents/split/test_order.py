@@ -1,6 +1,6 @@
 """The order of a split survives when issues are dropped or unticked, and an approval tracks the plan."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """A proposal names passages of the plan, filing copies them, and ecos lists those that no issue has."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

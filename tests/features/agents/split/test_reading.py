@@ -1,7 +1,7 @@
 """Which code and comments the planner of a split may read, and in which issues it may quote them."""
 
 import json
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

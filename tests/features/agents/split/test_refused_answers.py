@@ -1,6 +1,6 @@
 """The thread says why ecos refused all that a planner proposed, and shows none of its words."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import HOUR
 from bot.features.agents.proposals.texts import SplitMistake
 from bot.features.agents.split.run_choice import RunOptions, choose_run

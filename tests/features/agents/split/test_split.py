@@ -1,7 +1,7 @@
 """`/ecos split` from the command to the filed issues, and how a split is undone."""
 
 import re
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """`/ecos split` on an issue that has a sentence as its title, and no description."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """Validation of a split proposal: a flaw drops only the issue that has it."""
 
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 import pytest

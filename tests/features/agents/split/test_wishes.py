@@ -1,6 +1,6 @@
 """A wish for a plan that agents work on. anna may write, tom may triage, and rita only reads."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

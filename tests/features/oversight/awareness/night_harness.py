@@ -1,7 +1,7 @@
 """A random plan with a scripted runner, mishaps that can stop it, and a person who does only what the brief says."""
 
 import re
-from dataclasses import replace
+from copy import replace
 from random import Random
 
 from bot.basics.vocabulary import Language

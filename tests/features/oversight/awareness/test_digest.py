@@ -1,7 +1,7 @@
 """Silencing a rule, and the weekly digest."""
 
 import re
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,7 +1,7 @@
 """A pin that a merge has kept needs the person until it has moved."""
 
 import json
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """A plan of agents says where it is, and a plan of people stays as it is."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import DAY, HOUR, Language
 from bot.cli.checkup.profiles import check_pauses
 from bot.cli.client.ledger import LedgerView

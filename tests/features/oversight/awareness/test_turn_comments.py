@@ -1,6 +1,6 @@
 """The comments that tell a person on GitHub that it is their turn."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """Each command is shown with its result on the default branch."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """The approval of a copy or a script misses no tests where its look has found that only documents change."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

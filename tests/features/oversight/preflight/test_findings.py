@@ -1,6 +1,6 @@
 """The bot finds what would stop a plan's work or its merge, and shows that only to the operator."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

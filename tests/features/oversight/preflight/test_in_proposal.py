@@ -1,6 +1,6 @@
 """A proposal's comment gets the findings of the preflight, and loses no tick or approval by that."""
 
-from dataclasses import replace
+from copy import replace
 from unittest.mock import AsyncMock
 
 import pytest

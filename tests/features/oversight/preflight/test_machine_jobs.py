@@ -1,6 +1,6 @@
 """The bot asks runners about their machines, takes only what it asked for, and keeps no warning without a cause."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

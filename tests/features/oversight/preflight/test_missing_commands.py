@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Language
 from bot.features.oversight.preflight.in_proposal.texts import render_preflight
 from bot.preflight.texts import describe_obstacle, join_repeated_obstacles

@@ -4,7 +4,7 @@ import asyncio
 import json
 import shutil
 from contextlib import aclosing, asynccontextmanager
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

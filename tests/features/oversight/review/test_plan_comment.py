@@ -1,6 +1,6 @@
 """The roll-up of a plan for agents says whose turn it is, and becomes its review."""
 
-from dataclasses import replace
+from copy import replace
 from unittest.mock import AsyncMock
 
 import pytest

@@ -1,6 +1,6 @@
 """A review shows equal diffs and verdicts once, and hides no doubt among them."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, Language, Relation
 from bot.features.oversight.review.verdict_check import build_verdict_check, list_verdict_refreshes
 from bot.features.oversight.review.verdict_rendering import VERDICT_CHECK_NAME, render_verdict_check

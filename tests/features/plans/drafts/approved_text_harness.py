@@ -1,6 +1,6 @@
 """Finds, edits and approves the proposal of a draft, also while webhooks are faulty."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.features.plans.drafts.facts import DraftApproved
 from bot.lab.sandbox.faults import WebhookRates

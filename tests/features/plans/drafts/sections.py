@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Iterable
-from dataclasses import replace
+from copy import replace
 from html import unescape
 
 from bot.basics.vocabulary import IssueId

@@ -1,7 +1,7 @@
 """What happens to a draft when permissions, repositories, linked work or comments change in the meantime."""
 
 from collections.abc import Callable
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

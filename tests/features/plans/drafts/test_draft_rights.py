@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import FOREVER, Permission
 from bot.features.plans.drafts.facts import Cited, DraftEditedByPerson, ProposalSeen
 from bot.features.plans.drafts.handlers import decide_approval

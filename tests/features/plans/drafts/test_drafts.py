@@ -1,6 +1,6 @@
 """The life of a draft from the command to the section in the issue, including crashes along the way."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """A gap that a person has approved is an open task of the plan, until a person gives it work or settles it."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

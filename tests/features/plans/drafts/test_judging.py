@@ -1,6 +1,6 @@
 """With `--auto-update`, a model judges the suggestions of a plan: when, with which texts, and with what result."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

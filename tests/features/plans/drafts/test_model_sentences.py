@@ -1,7 +1,7 @@
 """A model reads a plan's whole text, and its marked sentences stay words, also through automatic updates."""
 
 import json
-from dataclasses import replace
+from copy import replace
 
 import pytest
 from hypothesis import given, settings

@@ -1,7 +1,7 @@
 """A section that cannot be inserted into its issue is reported when it is edited, approved or written."""
 
 from collections.abc import Callable
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

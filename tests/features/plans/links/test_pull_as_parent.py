@@ -1,6 +1,6 @@
 """A pull request is never the parent of an issue, unless it is a master issue."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.work.status import build_work_for_readers
 from tests.replica.harness import ReplicaHarness, build_test_policy

@@ -1,6 +1,6 @@
 """Builds a plan with many sub-issues or dependencies, and counts its relations and their calls on GitHub."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import IssueRef, RepoName

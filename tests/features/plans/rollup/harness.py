@@ -1,6 +1,6 @@
 """Builds a state from facts, from which a roll-up is rendered."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import (
     Index,

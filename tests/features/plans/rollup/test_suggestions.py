@@ -1,6 +1,6 @@
 """How a roll-up lists the suggestions of its plan."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """Which plan the ranking names for an item, and when it names none."""
 
-from dataclasses import replace
+from copy import replace
 from random import Random
 
 import pytest

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import DAY, HOUR, IssueId, RepoName, Visibility
 from bot.features.plans.suggestions import comparison, watcher
 from bot.features.plans.suggestions.facts import WorkCompared

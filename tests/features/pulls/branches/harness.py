@@ -1,6 +1,6 @@
 """Helpers for a replica that learns about changes on GitHub through webhooks, polling or an import."""
 
-from dataclasses import replace
+from copy import replace
 from typing import Any
 
 from bot.basics.persistent_map import Map

@@ -1,6 +1,6 @@
 """Builds a simulated GitHub with waiting pull requests, and counts the conclusions of their checks."""
 
-from dataclasses import replace
+from copy import replace
 from functools import cache
 
 from bot.basics.persistent_map import Map

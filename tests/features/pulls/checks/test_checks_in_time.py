@@ -4,7 +4,7 @@ The expected result is computed here from the descriptions on GitHub, without an
 """
 
 import re
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 from random import Random
 

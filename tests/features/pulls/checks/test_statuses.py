@@ -1,6 +1,6 @@
 """With a user's token, each check is a commit status."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

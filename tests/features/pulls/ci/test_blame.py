@@ -1,6 +1,6 @@
 """A check that never started, or that fails on the base too, starts no repair. The brief names its cause once."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

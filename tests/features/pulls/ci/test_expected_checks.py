@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.record.snapshots import RunSnapshot
 from bot.state.feature_tables.ci_runs import select_recent_runs
 

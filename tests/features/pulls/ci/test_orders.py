@@ -1,7 +1,7 @@
 """No result of CI is lost, in whatever order ecos learns of pushes, runs, checks and statuses."""
 
 import random
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

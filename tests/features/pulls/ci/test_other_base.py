@@ -1,6 +1,6 @@
 """A failed check is compared with the branch into which its pull request goes, if the policy names another base."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """The last failure of a workflow stops counting when the workflow no longer runs on the default branch."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -3,7 +3,7 @@
 The issue of each pull request depends on the issue of the previous one.
 """
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import RepoName
 from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge, ShownPull

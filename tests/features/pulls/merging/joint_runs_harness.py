@@ -1,6 +1,6 @@
 """Asks ecos to merge the pull requests of a joint run."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge, ShownPull
 

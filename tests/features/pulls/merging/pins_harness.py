@@ -1,6 +1,6 @@
 """Puts stand-ins and rehearsals of pins into a state, as a runner's reports would."""
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import PinKind
 from bot.record.pins import PackageChange, PinFate, PinRehearsal, TriedPin
 from bot.state.feature_tables.merge_tests import MERGE_TESTS, MergedFiles, MergeTest, MergeTestOutcome

@@ -1,6 +1,6 @@
 """A joint run whose runner reads its prompts, so that ecos knows which comments have arrived."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.runner.prompts.task import AttemptSituation, render_prompt

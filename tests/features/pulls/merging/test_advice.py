@@ -1,6 +1,6 @@
 """What the views of a merge promise and advise is true now, and fits the place where it is read."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """A branch that must be up to date gets a merge of its base, and the request covers nothing but that."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """What GitHub says beforehand changes the method, or stops a plan before its first merge."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

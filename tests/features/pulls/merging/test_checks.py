@@ -1,6 +1,7 @@
 """Merges, repairs, the review page and ``ecos plan`` judge the checks of a commit alike, and name them."""
 
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 
 import pytest
 

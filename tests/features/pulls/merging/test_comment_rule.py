@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.comments.rule import (
     Recipient,

@@ -4,7 +4,7 @@ import asyncio
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import ItemState, PinKind, RepoName
 from bot.features.pulls.merging.guards.stored_facts import collect_stored_facts
 from bot.features.pulls.merging.testing.tested import judge_merge_test

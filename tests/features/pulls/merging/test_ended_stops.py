@@ -1,6 +1,6 @@
 """The stop of an ended request is shown only for as long as its cause lasts."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,7 +1,7 @@
 """What the state and GitHub show reaches the judge, up to the last look before the write."""
 
 import asyncio
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """Nothing merges unless its checks passed and it is still what the person asked for, up to the last moment."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

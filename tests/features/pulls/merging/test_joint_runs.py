@@ -1,6 +1,6 @@
 """Merging in joint runs: CI cannot see an unmerged dependency, and runners skip pull requests that await a merge."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """The commit on which a merge has landed, for each method, with real git behind the simulated GitHub."""
 
-from dataclasses import replace
+from copy import replace
 from types import SimpleNamespace
 
 import pytest

@@ -1,7 +1,7 @@
 """What a merge does when GitHub's answers are late or old."""
 
 import asyncio
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

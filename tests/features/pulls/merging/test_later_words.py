@@ -5,7 +5,7 @@ import re
 import pytest
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Permission
 from bot.features.pulls.merging.observed.pending_repairs import find_item_with_pending_repair
 from bot.features.pulls.merging.request.arguments import ListMerge

@@ -5,7 +5,7 @@ import asyncio
 import pytest
 
 from bot.basics.errors import UserMistake
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Relation
 from bot.features.pulls.merging.observed.dropped_work import fetch_dropped_issues, list_dropped_issues
 from bot.features.pulls.merging.observed.observed_findings import add_removal_findings

@@ -1,7 +1,7 @@
 """A thread speaks of the work that it lists, in the same words whether or not the plan has a hidden part."""
 
 import re
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

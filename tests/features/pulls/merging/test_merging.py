@@ -1,6 +1,6 @@
 """A merge request merges the commits that a person saw, in order, and stops at a pull request that has changed."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -4,7 +4,7 @@ import asyncio
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.conflicts.reading import fetch_mutual_conflicts
 from bot.features.pulls.merging.guards.judge import Unread, find_next_move, judge_merge

@@ -1,7 +1,7 @@
 """Who is outside a merge, who tests them, and which of their results hold it."""
 
 import asyncio
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,7 +1,7 @@
 """A library's users outside a plan, in comments, the terminal and the dashboard. The tests play the runner."""
 
 import re
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """A merge and the reads for its list wait for GitHub's rate limits."""
 
-from dataclasses import replace
+from copy import replace
 from types import SimpleNamespace
 
 import pytest

@@ -1,7 +1,7 @@
 """The dashboard's review and merge pages."""
 
 import re
-from dataclasses import replace
+from copy import replace
 from html import unescape
 
 import pytest

@@ -1,13 +1,12 @@
 """Which pull requests wait for their pins, and which rehearsal a request covers."""
 
 import asyncio
-import dataclasses
 import re
+from copy import replace
 from html import unescape
 
 import pytest
 
-from bot.basics.frozen import replace
 from bot.basics.vocabulary import Language, PinStage, Visibility
 from bot.config.dashboard import AnonymousAccess
 from bot.dashboard.web import Dashboard
@@ -177,7 +176,7 @@ def test_pages_name_no_package_or_file_to_a_viewer_who_may_not_read_the_library(
     library = desk.state.repositories[desk.get_item_id(FIRST).repo]
     private = RepositoryObserved(replace(library.snapshot, visibility=Visibility.PRIVATE), library.installation)
     apply_fact(desk.state, private, 1, NOW)
-    dashboard = Dashboard(dataclasses.replace(SETTINGS, open=access), build_dashboard_parts(desk), b"key")
+    dashboard = Dashboard(replace(SETTINGS, open=access), build_dashboard_parts(desk), b"key")
     stranger = Visitor(desk, dashboard=dashboard)
     assert not re.search("leftpad|Dockerfile", str(stranger.json(locate("review", desk))))
 

@@ -1,7 +1,7 @@
 """A request covers a move of pins, and a new rehearsal of it, only as far as its requester has seen them."""
 
 import asyncio
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,10 +1,9 @@
 """What the list, the review and the end of a merge say about pins."""
 
-import dataclasses
+from copy import replace
 
 import pytest
 
-from bot.basics.frozen import replace
 from bot.basics.vocabulary import ItemState, Language, PinKind, PinStage, Visibility
 from bot.cli.plans.merge_summary import describe_summary
 from bot.cli.plans.review import show_review
@@ -61,7 +60,7 @@ def plan(desk, rehearsal, **more):
 
 
 def render_comment(desk, message):
-    audience = dataclasses.replace(desk.audience, where=desk.state.repositories[SITE.repo].snapshot)
+    audience = replace(desk.audience, where=desk.state.repositories[SITE.repo].snapshot)
     return next(row for row in MESSAGE_RENDERERS if row.message is type(message)).text(message, audience)
 
 

@@ -1,7 +1,7 @@
 """If nothing changes in between, a merge takes exactly what the terminal, the comment and the page said it would."""
 
 import re
-from dataclasses import replace
+from copy import replace
 from random import Random
 
 import pytest

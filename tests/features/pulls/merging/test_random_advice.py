@@ -5,7 +5,7 @@ same with agents, git and real tests.
 """
 
 import re
-from dataclasses import replace
+from copy import replace
 from random import Random
 
 import pytest

@@ -1,7 +1,7 @@
 """What makes a request to merge: a new comment of a writer, or a confirmed list, for commits that they could see."""
 
 import asyncio
-from dataclasses import replace
+from copy import replace
 from types import SimpleNamespace
 
 import pytest

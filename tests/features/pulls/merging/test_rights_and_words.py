@@ -1,7 +1,7 @@
 """Who may have ecos merge, for which commits a comment speaks, and which later words hold a merge."""
 
 import asyncio
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

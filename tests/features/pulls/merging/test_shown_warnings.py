@@ -6,7 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.features.pulls.merging.findings.shown import (
     list_warning_keys,
     read_warning_keys,

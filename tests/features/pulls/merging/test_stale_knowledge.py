@@ -1,6 +1,6 @@
 """When ecos's view of GitHub is outdated or restored, it neither merges too much nor wrongly stops a merge."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

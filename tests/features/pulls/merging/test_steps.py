@@ -1,7 +1,7 @@
 """When the watcher of merges takes a step, and what the answer to a write leaves in the state."""
 
 import asyncio
-from dataclasses import replace
+from copy import replace
 from types import SimpleNamespace
 
 import pytest

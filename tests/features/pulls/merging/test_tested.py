@@ -1,6 +1,6 @@
 """The bot lets a merge go on only with a test of the files that it will give. The tests here play the runner."""
 
-from dataclasses import replace
+from copy import replace
 
 import msgspec
 import pytest

@@ -1,7 +1,7 @@
 """What people with rights write reaches an agent, or the review and the merge's list show it with a step."""
 
 import re
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,7 +1,7 @@
 """Which earlier test lets a merge go on, and who tests it otherwise."""
 
 import asyncio
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """The warnings that a person gets before a merge, and the explanations when a merge is refused or cancelled."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

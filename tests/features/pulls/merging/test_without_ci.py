@@ -1,7 +1,7 @@
 """Jobs that never start are shown as that, and ``--without-ci`` does without them after it has named them."""
 
 import re
-from dataclasses import replace
+from copy import replace
 from html import unescape
 
 import pytest

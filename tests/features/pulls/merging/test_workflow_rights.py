@@ -1,6 +1,6 @@
 """GitHub merges a change of a workflow only with a right of its own, and ecos names that right."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,7 +1,7 @@
 """Configuration files in repositories are read from the default branch and apply until they change."""
 
 from collections import Counter
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

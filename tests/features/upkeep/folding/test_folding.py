@@ -1,6 +1,6 @@
 """A repeated `status`, `ready` or `why` gets a new reply, and the earlier reply is minimized with its text kept."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """The table of uses follows pushes, at few requests. The private Vault and the public WAZAA use FLUENCE."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

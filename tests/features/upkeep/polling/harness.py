@@ -1,6 +1,6 @@
 """The harness for a replica that polls GitHub instead of receiving webhooks, as an App or with a user's token."""
 
-from dataclasses import replace
+from copy import replace
 from typing import Self
 
 from bot.basics.vocabulary import Index, Instant

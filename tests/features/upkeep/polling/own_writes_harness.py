@@ -1,6 +1,6 @@
 """A replica that polls with a user's token, and a scenario in which it does one write of each kind."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import RepoName
 from bot.features.agents.sessions.yjs.store import EditStore

@@ -1,6 +1,6 @@
 """A laptop that loses its data or is restored from a backup, and the plan that it works on."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import DAY, Index, RepoName
 from bot.features.agents.sessions.yjs.store import EditStore

@@ -1,7 +1,7 @@
 """ecos on a laptop treats sleep, shutdown and loss of the network as normal events."""
 
 import asyncio
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """After a start, a sleep or an outage, no work is given out or published before its repositories are read again."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,7 +1,7 @@
 """Which changes polling detects, tested on the simulated GitHub in virtual time."""
 
 from collections.abc import Callable
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

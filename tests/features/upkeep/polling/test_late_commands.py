@@ -4,7 +4,7 @@ Such a command runs if the items that it refers to have not changed. Otherwise i
 it did not run.
 """
 
-from dataclasses import replace
+from copy import replace
 from unittest.mock import patch
 
 import pytest

@@ -5,7 +5,7 @@ and an App.
 import asyncio
 import json
 from collections.abc import Callable
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 
 import pytest

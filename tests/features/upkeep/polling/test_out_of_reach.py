@@ -1,7 +1,7 @@
 """A repository that the user's token cannot access is hidden, and its data is kept for 30 days."""
 
 import re
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

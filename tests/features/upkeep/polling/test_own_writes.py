@@ -2,7 +2,7 @@
 attributed to her.
 """
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

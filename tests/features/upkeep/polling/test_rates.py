@@ -1,7 +1,7 @@
 """How soon polling answers, and what it costs, with 200 repositories in virtual time. ``-s`` shows the figures."""
 
 from bisect import bisect_left
-from dataclasses import replace
+from copy import replace
 from functools import cache
 
 import pytest

@@ -1,6 +1,6 @@
 """An installation is gone without a webhook, as after ``ecos setup --replace`` or an uninstall while ecos polls."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,7 +1,7 @@
 """After a restore, or in a new data folder, ecos recovers from GitHub the earlier work that its ledger lacks."""
 
 import re
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """A data folder that was used with a user's token can be used further with an App, or with another token."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

@@ -1,6 +1,6 @@
 """A write that arrives while the worker fetches a list of readers goes out with the others only if that is safe."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

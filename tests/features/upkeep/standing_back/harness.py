@@ -1,6 +1,6 @@
 """Runs several installations of ecos that poll the same GitHub, on one virtual clock."""
 
-from dataclasses import replace
+from copy import replace
 from itertools import count
 
 from bot.basics.vocabulary import Index

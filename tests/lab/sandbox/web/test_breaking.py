@@ -1,6 +1,6 @@
 """The page "break things": what its buttons do is what then happens, and only there."""
 
-from dataclasses import replace
+from copy import replace
 from urllib.parse import urlencode
 
 import httpx2

@@ -1,7 +1,7 @@
 """The web pages: they read well without JavaScript, act once, and let no text become code."""
 
 import re
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

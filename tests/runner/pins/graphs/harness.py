@@ -5,7 +5,7 @@ import json
 import re
 import sys
 from contextlib import ExitStack, asynccontextmanager
-from dataclasses import replace
+from copy import replace
 from pathlib import Path
 from pprint import pformat
 from unittest.mock import patch

@@ -1,6 +1,6 @@
 """A registry that fails in unknown words during a rehearsal starts no repair, although the caches are filled."""
 
-from dataclasses import replace
+from copy import replace
 from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler
 

@@ -3,9 +3,9 @@
 It is opened only in a repository whose readers may know of the issue that the agent was working on.
 """
 
-from dataclasses import replace
+from copy import replace
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import DAY, Index, Instant, IssueId, Permission, Relation, RepoId, TextId
 from bot.features.agents.claims.discoveries.mark import DiscoveryMark, format_discovery_mark
 from bot.features.agents.claims.inbounds import DiscoveryPlacement, DiscoveryRelation, WorkCalled
@@ -38,8 +38,7 @@ FILING_TIMES = FeatureTable("filed", str, tuple[Instant, ...], whole=True)
 """The table of the times at which each agent most recently filed issues."""
 
 
-@dataclass(frozen=True, slots=True)
-class PendingLinks:
+class PendingLinks(Record):
     """The links that a newly filed issue has yet to get, and who stated them."""
 
     links: tuple[Link, ...]
@@ -50,8 +49,7 @@ PENDING_LINKS = FeatureTable("unplaced", IssueId, PendingLinks)
 """The table of the links of new issues that the module ``placing`` has yet to declare."""
 
 
-@dataclass(frozen=True, slots=True)
-class FilingIdentity:
+class FilingIdentity(Record):
     """Identifies how a discovered issue was filed. Both fields are empty if the log has the filing."""
 
     call: str = ""

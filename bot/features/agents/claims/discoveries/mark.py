@@ -5,7 +5,7 @@ The line holds what a restored ledger needs to link the issue again. The functio
 
 import re
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, Permission, RepoId
 from bot.features.agents.claims.inbounds import DiscoveryRelation
 from bot.github.writes.marker import strip_marker
@@ -17,8 +17,7 @@ _MARK_PATTERN = re.compile(
 )
 
 
-@dataclass(frozen=True, slots=True)
-class DiscoveryMark:
+class DiscoveryMark(Record):
     """The content of the hidden last line of a discovered issue: where it was found, and how it is linked."""
 
     kinship: DiscoveryRelation

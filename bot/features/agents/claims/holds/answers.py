@@ -6,7 +6,7 @@ A comment, the dashboard or ``ecos answer`` answers it. Deleting its comment or 
 from collections.abc import Iterator
 
 from bot.api.remarks import has_words_for_thread
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import ItemState, Permission
 from bot.features.agents.claims.facts import LapsesCleared
 from bot.features.agents.claims.hold_facts import (

@@ -4,7 +4,7 @@ This tells the readers, and also a ledger that was restored from before the hold
 """
 
 from collections.abc import Iterator
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import CommentId, IssueId
 from bot.features.agents.claims.holds.texts import TEXTS

@@ -8,7 +8,7 @@ rules keep that from going on for ever without a person:
 - Green checks and a fixed base reset the count, but only ``MAX_COUNT_RESETS`` times.
 """
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.claims.of_repairs.facts import RepairNoted, RepairsRecounted
 from bot.record.kind import Fact
@@ -29,8 +29,7 @@ MAX_COUNT_RESETS = 10
 """How often the count of repairs may be reset automatically between two requests of a person."""
 
 
-@dataclass(frozen=True, slots=True)
-class Count:
+class Count(Record):
     """The number of repairs of a pull request that count against the limits."""
 
     repair: RepairState

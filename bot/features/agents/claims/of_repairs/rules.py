@@ -4,7 +4,7 @@ A repair is a claim on the issue, which expires like any other. The issue is in 
 causes are gone. The functions are pure.
 """
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import HOUR, Duration, Instant, IssueId
 from bot.features.agents.claims.barriers import BarrierChecker
 from bot.features.agents.claims.facts import ClaimEnded, ClaimRenewed, ClaimStaged, End, ItemClaimed

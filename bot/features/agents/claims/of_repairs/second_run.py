@@ -4,7 +4,7 @@ These rules mark the run, and ``features/pulls/ci`` starts it. If the agent repo
 question is withheld until the new result is known, since nobody is needed if the workflow passes.
 """
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import HOUR, Duration, Instant, IssueId
 from bot.features.agents.claims.hold_facts import QuestionAsked, QuestionPosted
 from bot.features.agents.claims.of_repairs.facts import RepairNoted

@@ -2,7 +2,7 @@
 
 import asyncio
 from collections.abc import Collection
-from dataclasses import replace
+from copy import replace
 from itertools import count
 
 from bot.api.caller import Caller

@@ -6,7 +6,8 @@ GitHub's own search is not used, since it misses fresh and private code.
 import codecs
 from collections.abc import Iterable, Iterator, Mapping
 
-from bot.basics.frozen import dataclass, field
+from msgspec import Struct, field
+
 from bot.basics.vocabulary import InstallationId, RepoId, RepoName
 from bot.github.files import tree
 from bot.github.files.contents import build_contents_call, read_contents
@@ -27,8 +28,7 @@ MAX_REQUESTS_PER_SPLIT = 40
 """The most batches of files that all searches of one split request together."""
 
 
-@dataclass(slots=True)
-class RepositoryFiles:
+class RepositoryFiles(Struct):
     """The file list of a repository at one commit, and the texts that were fetched from it so far."""
 
     installation: InstallationId

@@ -3,13 +3,12 @@
 The record itself contains no code.
 """
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import RepoId
 from bot.crews.proposal import FileQuestion, LookupKind
 
 
-@dataclass(frozen=True, slots=True)
-class FileLookupRecord:
+class FileLookupRecord(Record):
     """One question that the planner asked about the files of ``repo`` at ``commit``."""
 
     repo: RepoId
@@ -20,8 +19,7 @@ class FileLookupRecord:
     """The digest of the texts that the planner got in reply."""
 
 
-@dataclass(frozen=True, slots=True)
-class FileLookupRecords:
+class FileLookupRecords(Record):
     """All questions about files that the planner asked in one split, in the form in which they are logged."""
 
     readings: tuple[FileLookupRecord, ...]

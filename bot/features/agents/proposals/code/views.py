@@ -4,7 +4,7 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.text.credential_files import redact_file_for_model
 from bot.text.hidden_text import strip_invisible_characters
 
@@ -40,8 +40,7 @@ _DEFINITION_LINE = re.compile(
 )
 
 
-@dataclass(frozen=True, slots=True)
-class SearchQuery:
+class SearchQuery(Record):
     """A code search. A line matches if it has all words of one of the ``alternatives``, ignoring case."""
 
     alternatives: tuple[tuple[str, ...], ...]

@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
 from bot.github.files.comparison import ChangedFile
 from bot.github.objects import GitHubShape
@@ -22,8 +22,7 @@ class _Pull(GitHubShape):
     commits: int | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class PullChanges:
+class PullChanges(Record):
     """The files that a pull request changes, and how they have reached its base."""
 
     merge_commit: str | None

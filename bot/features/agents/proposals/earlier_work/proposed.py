@@ -1,6 +1,6 @@
 """Says before an approval what the proposal, as people have edited it, will wait for. Pure."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.proposals.comment import parse_proposal

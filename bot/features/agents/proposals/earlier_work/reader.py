@@ -6,7 +6,7 @@ from typing import Any
 
 from bot.api.attributed_text import TextTrustChecker
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, ItemState
 from bot.crews.brief import Brief
 from bot.features.agents.proposals.code.tools import CodeTools
@@ -27,8 +27,7 @@ MIN_CHARS_PER_ROW = 600
 Row = dict[str, Any]
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class NamedItemReader:
+class NamedItemReader(Record, kw_only=True):
     """Reads the named items for one split."""
 
     brief: Brief

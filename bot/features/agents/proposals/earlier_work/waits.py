@@ -2,7 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import IssueId, Language
 from bot.features.agents.proposals.earlier_work.mentions import find_named_items

@@ -7,7 +7,7 @@ from collections.abc import Container, Mapping, Sequence
 from markdown_it import MarkdownIt
 from markdown_it.tree import SyntaxTreeNode
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 
 MIN_SIMILARITY_IF_MOVED = 0.7
 """The share of its words that an anchor must keep to be recognised in another place."""
@@ -15,8 +15,7 @@ _STEP_LEVEL = 7
 _TOP = -1
 
 
-@dataclass(frozen=True, slots=True)
-class Anchor:
+class Anchor(Record):
     """A heading, or the first line of a list entry."""
 
     index: int

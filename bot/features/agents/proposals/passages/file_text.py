@@ -7,7 +7,8 @@ from collections.abc import Container, Iterator, Sequence
 from difflib import SequenceMatcher
 from itertools import pairwise, zip_longest
 
-from bot.basics.frozen import dataclass, field
+from msgspec import Struct, field
+
 from bot.features.agents.proposals.passages.anchors import list_anchors, match_anchors
 
 _SHOWN = " "
@@ -18,8 +19,7 @@ NumberedLine = tuple[int | None, str]
 """A line of the whole text, after its number in the issue if it is there."""
 
 
-@dataclass(slots=True)
-class _ShownLine:
+class _ShownLine(Struct):
     text: str
     omitted_after: list[str] = field(default_factory=list)
 

@@ -1,13 +1,12 @@
 """Defines the tables with the texts of plan files, and with the passages that issues were filed for."""
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, TextId
 from bot.crews.proposal import Passage
 from bot.state.tables import FeatureTable, prefer_new_item_row
 
 
-@dataclass(frozen=True, slots=True)
-class StoredFile:
+class StoredFile(Record):
     """The text of the file that a master issue was made from."""
 
     version: str
@@ -15,8 +14,7 @@ class StoredFile:
     text: TextId
 
 
-@dataclass(frozen=True, slots=True)
-class PlanVersion:
+class PlanVersion(Record):
     """The stored texts from which one version of a plan's whole text is built."""
 
     description: TextId | None
@@ -29,8 +27,7 @@ class PlanVersion:
         return tuple(filter(None, (self.title, self.description, self.file.text if self.file else None)))
 
 
-@dataclass(frozen=True, slots=True)
-class FiledPassages:
+class FiledPassages(Record):
     """The passages that an issue was filed for, in the version of ``plan`` whose split was approved."""
 
     plan: IssueId

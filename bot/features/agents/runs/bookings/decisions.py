@@ -6,7 +6,7 @@ An attempt is booked together with its claim, by ``runs/rules.py``.
 from collections.abc import Iterator
 from enum import Enum, auto
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Duration, Instant
 from bot.features.agents.runs.bookings.facts import (
     JobBooked,

@@ -1,6 +1,6 @@
 """Defines the calls and facts that book the agent of a review or a job, and charge it. Pure."""
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.inbound import FeatureInbound

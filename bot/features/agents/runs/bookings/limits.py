@@ -4,7 +4,7 @@ A running attempt reserves its allowance, so that parallel attempts cannot toget
 money at once, since an agent may report its cost late or never. It gets its time in shares of what the day has left.
 """
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId, ItemState, RepoId
 from bot.features.agents.runs.bookings.metering import assume_cost, compute_reservation
 from bot.features.agents.runs.turn import TurnCause
@@ -38,8 +38,7 @@ MIN_TIME_SHARE = 60_000
 """The smallest share of the day's time, in milliseconds. It lasts for many heartbeats."""
 
 
-@dataclass(frozen=True, slots=True)
-class ProfileBudget:
+class ProfileBudget(Record):
     """The limits that apply to an agent profile, and how much of them is used at the time ``now``."""
 
     profile: str

@@ -3,7 +3,7 @@
 These rules hold for every booking: of an attempt, of its review, of a job, and of the review of a plan.
 """
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Duration, Instant
 from bot.state.feature_tables.bookings import AnyBooking, AttemptBooking, Charge, Usage, pick_larger_cost
 

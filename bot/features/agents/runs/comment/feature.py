@@ -5,7 +5,7 @@ name or a cost.
 """
 
 from collections.abc import Iterator
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import Instant, IssueId, ItemState
 from bot.features.agents.runs.fault_names import read_fault_names

@@ -1,6 +1,6 @@
 """Defines the calls and facts about consent, folds them, and describes them for `ecos why`."""
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.inbound import FeatureInbound

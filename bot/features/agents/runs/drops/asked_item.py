@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.features.agents.runs.drops.plan_effects import RightsLookup
 from bot.features.agents.split.rights import fetch_write_rights
@@ -16,8 +16,7 @@ from bot.text.mentions import ItemMention
 from bot.work.status import build_work_for_readers
 
 
-@dataclass(frozen=True, slots=True)
-class AskedItem:
+class AskedItem(Record):
     """The item that a person's new comment names."""
 
     item: IssueId

@@ -5,7 +5,7 @@ The pull request of a script is also closed if a person gives it up by closing i
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, IssueRef, ItemState
 from bot.features.agents.runs.drops.given_up import find_given_up_pull, may_close_with_issue
 from bot.github.changes import build_pull_call

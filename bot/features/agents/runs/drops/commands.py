@@ -1,6 +1,5 @@
 """Parses and carries out the command ``/ecos drop``."""
 
-from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Permission
 from bot.commands.arguments import ArgumentParser, ArgumentSlot
 from bot.commands.canonical import CanonicalWords, format_item_argument
@@ -36,7 +35,6 @@ from bot.text.mentions import ItemMention
 YES_OPTION = "yes"
 
 
-@dataclass(frozen=True, slots=True)
 class Drop(Command):
     """The command ``/ecos drop``, which closes an issue as not planned, and takes its work out."""
 

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, ItemKind, ItemState, RepoId
 from bot.features.agents.runs.drops.facts import DropEffects, DropRefusal
 from bot.features.agents.runs.drops.plan_effects import fetch_plan_effects, is_whole_plan

@@ -2,7 +2,7 @@
 
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Index, Instant, IssueId, ItemState, RepoId
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.detail import FeatureDetail
@@ -32,16 +32,14 @@ class DropRefusal(StrEnum):
     STANDS_BACK = "stands-back"
 
 
-@dataclass(frozen=True, slots=True)
-class DroppedPart:
+class DroppedPart(Record):
     """An issue that is closed with its plan, and the pull requests that are closed after it."""
 
     issue: IssueId
     pulls: tuple[IssueId, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
-class PlanEffects:
+class PlanEffects(Record):
     """What dropping a plan does besides closing it."""
 
     parts: tuple[DroppedPart, ...] = ()

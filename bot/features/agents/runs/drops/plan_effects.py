@@ -3,7 +3,7 @@
 from collections.abc import Awaitable, Callable, Collection, Iterator, Sequence
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, ItemKind, ItemState, RepoId
 from bot.features.agents.proposals.facts import SPLITS
 from bot.features.agents.runs.drops.facts import DropEffects, DroppedPart, DropRefusal, PlanEffects

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Instant, IssueId, ItemState, Permission, Relation
 from bot.features.agents.claims.of_repairs.facts import RepairNoted
 from bot.features.agents.proposals.facts import SPLITS, SplitUndone, hide_local_login

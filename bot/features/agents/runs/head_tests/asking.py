@@ -1,6 +1,6 @@
 """Finds out whether a pull request about which a person asks, or presses Re-run, is to be tested."""
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.head_tests.requests import TrustedHeadSeen, find_new_branches
 from bot.features.pulls.checks.reruns import find_pulls_at_commit

@@ -1,7 +1,7 @@
 """Shows the result of a head's test on GitHub: as a check of the App, or as a commit status."""
 
 from collections.abc import Iterator
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.head_tests.result import HeadOutcome, HeadResult, judge_head

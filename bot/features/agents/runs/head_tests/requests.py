@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Duration, Index, Instant, IssueId
 from bot.features.pulls.merging.commands import make_shared_reads
 from bot.features.pulls.merging.predicting.listing import may_merge

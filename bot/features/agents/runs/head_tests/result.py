@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterable
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Index, IssueId
 from bot.findings.finding import Finding
 from bot.findings.foreign_commits import is_head_test_due, list_runner_commits, read_test_proof
@@ -62,8 +62,7 @@ class HeadOutcome(StrEnum):
     ABANDONED = "abandoned"
 
 
-@dataclass(frozen=True, slots=True)
-class HeadResult:
+class HeadResult(Record):
     outcome: HeadOutcome
     names: tuple[str, ...] = ()
     """The first of the tests that newly fail, or of the faults in files. A command is never named."""

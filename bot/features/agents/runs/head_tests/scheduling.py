@@ -1,6 +1,6 @@
 """Says whose job the test of a head is, and when it may begin. Pure."""
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Duration, Instant, IssueId
 from bot.features.agents.runs.bookings.limits import list_running_bookings
 from bot.features.agents.runs.head_tests.requests import QUIET_TIME

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from operator import itemgetter
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import DAY, Index, Instant, IssueId
 from bot.features.pulls.merging.testing.job_wait_texts import announce_job_wait
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR

@@ -2,7 +2,7 @@
 
 from typing import Literal
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, Language
 from bot.features.agents.runs.plan_review.completion import stands_despite_repairs
 from bot.features.pulls.merging.findings.reviewed_heads import has_outdated_result
@@ -23,14 +23,12 @@ TEXTS = MessageTemplates(__file__)
 PlanReviewStatus = Literal["running", "nothing-found", "worth-a-look", "not-reviewed"]
 
 
-@dataclass(frozen=True, slots=True)
-class ReviewedHead:
+class ReviewedHead(Record):
     pull_request: str
     commit: str
 
 
-@dataclass(frozen=True, slots=True)
-class PlanReviewReport:
+class PlanReviewReport(Record):
     """What a reader is told about the review of a plan."""
 
     profile: str

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Duration, Instant, IssueId
 from bot.features.agents.runs.bookings.decisions import book_job, decide_job_use, record_reviewer_limits
 from bot.features.agents.runs.bookings.facts import JobBooked, JobCharged, JobUseCalled

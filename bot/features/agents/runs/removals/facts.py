@@ -1,6 +1,6 @@
 """Defines the inbounds and facts about work that leaves a pull request or returns, and how they change the state."""
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.features.agents.runs.joint_facts import WorkRestored
 from bot.orchestrator.say.log_text import LogDescription

@@ -3,7 +3,7 @@
 GitHub obeys the closing words of a description, and also those of a commit that was reverted.
 """
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import DAY, Duration, Instant, IssueId, ItemState
 from bot.features.agents.runs.removals.facts import ReopeningDue, WorkRemoved
 from bot.github.port import Call

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, ItemState
 from bot.features.agents.claims.facts import ClaimEnded, End
 from bot.features.agents.claims.of_repairs.facts import RepairNoted

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.features.agents.runs.bookings.limits import list_running_bookings
 from bot.features.agents.runs.service.reports import ReportStore
@@ -17,8 +17,7 @@ LONG_OUTAGE_SECONDS = 600
 """After so long, a gateway that is down needs a person."""
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class RunningProgram:
+class RunningProgram(Record, kw_only=True):
     """The command or the agent that runs for an attempt or a job."""
 
     job_kind: str = ""

@@ -1,6 +1,6 @@
 """Builds the caller that has the rights of a runner's agent. The functions raise UserMistake."""
 
-from dataclasses import replace as replace_fields
+from copy import replace as replace_fields
 
 from bot.api.caller import Caller, build_caller
 from bot.basics.errors import UserMistake

@@ -5,7 +5,7 @@ from functools import partial
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Instant, IssueId, IssueRef, Language, Permission, RepoId, UserId
 from bot.features.agents.runs.consent.facts import RequestsSeen
 from bot.features.agents.runs.consent.texts import explain_request_wait

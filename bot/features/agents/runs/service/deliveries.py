@@ -2,7 +2,7 @@
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.findings.judged_commit import JudgedCommit
 from bot.findings.stored import list_judged_commits, read_proof

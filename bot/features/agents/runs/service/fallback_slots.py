@@ -1,19 +1,18 @@
 """Lets a slot ask for work in the name of each fallback of its profile, with that one's rights and limits."""
 
 from contextlib import suppress
-from dataclasses import replace as replace_fields
+from copy import replace as replace_fields
 
 from bot.api.caller import Caller, build_caller
 from bot.basics.errors import UserMistake
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.features.agents.runs.service.known_runners import describe_runner
 from bot.features.agents.runs.turns.live_facts import Runner
 from bot.record.clients import ApiTokenGrant
 from bot.runner_api import runs as types
 
 
-@dataclass(frozen=True, slots=True)
-class FallbackSlot:
+class FallbackSlot(Record):
     """A slot as an instance of a fallback's agent."""
 
     caller: Caller

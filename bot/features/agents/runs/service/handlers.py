@@ -2,7 +2,7 @@
 
 from collections import deque
 from contextlib import suppress
-from dataclasses import replace as replace_fields
+from copy import replace as replace_fields
 from functools import partial
 
 from bot.api.at_leader import LeaderHandlers
@@ -10,7 +10,7 @@ from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.api.staleness import SLOW_OPERATION_WAIT_SECONDS
 from bot.basics.errors import Outage, RequestParked, UserMistake
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, IssueId
 from bot.features.agents.claims.inbounds import AgentChanged
 from bot.features.agents.runs import rules

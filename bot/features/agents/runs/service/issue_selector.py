@@ -5,7 +5,7 @@ from collections.abc import Collection, Mapping, Sequence
 from functools import cached_property
 
 from bot.api.caller import Caller
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Instant, IssueId, RepoId
 from bot.features.agents.runs.bookings.limits import list_running_bookings
 from bot.features.agents.runs.joint_lookup import JointRunLookup

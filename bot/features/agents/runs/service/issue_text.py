@@ -5,7 +5,7 @@ from hashlib import sha256
 
 from bot.api.caller import Caller
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Duration, Instant, IssueId, IssueRef, ItemState
 from bot.features.agents.runs.service.pull_lookups import fetch_push_refusal
 from bot.github import reader
@@ -61,8 +61,7 @@ async def is_text_trusted(caller: Caller, item: IssueId) -> bool:
     return body.origin == "maintainer" or bool(body.approved_by)
 
 
-@dataclass(frozen=True, slots=True)
-class _UnreadChange:
+class _UnreadChange(Record):
     """A change of an issue that GitHub has shown, but that ecos has not read yet."""
 
     version: object

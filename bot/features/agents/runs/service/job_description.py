@@ -3,7 +3,7 @@
 from msgspec.structs import replace as replace_struct
 
 from bot.api.caller import Caller
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.runs.fallbacks import has_fallback

@@ -2,10 +2,12 @@
 
 from collections.abc import Callable, Iterable, Iterator
 
+from msgspec import Struct, field
+
 from bot.api.caller import Caller
 from bot.api.rpc.versions import Client
 from bot.basics.errors import UserMistake
-from bot.basics.frozen import dataclass, field, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Duration, Instant, IssueId
 from bot.features.agents.runs.service.consent import read_named_people
 from bot.features.agents.runs.service.units import convert_limits_to_settings
@@ -51,8 +53,7 @@ def describe_runner(caller: Caller, request: types.Next) -> Runner:
     )
 
 
-@dataclass(frozen=True, slots=True)
-class RunnerSighting:
+class RunnerSighting(Record):
     """A runner's request for work, which all members of a group learn of."""
 
     runner: Runner
@@ -60,8 +61,7 @@ class RunnerSighting:
     """How long the runner counts as connected. It is 0 for one that shuts down."""
 
 
-@dataclass(slots=True)
-class _Connection:
+class _Connection(Struct):
     runner: Runner
     until: int = 0
     """Until when the runner counts as connected, unless it has an attempt."""

@@ -4,7 +4,7 @@ import json
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
 from bot.record.plain import from_plain, to_plain
 from bot.record.proof import clean_record

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from bot.basics.bounded_cache import BoundedCache
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Instant, IssueId
 from bot.features.agents.runs.service.saved_outputs import SavedOutputs
 from bot.features.agents.runs.service.transcript_store import TranscriptLimits, TranscriptStore
@@ -21,8 +21,7 @@ MAX_STORED_REPORTS = 1_000
 """The number of issues whose latest report is kept."""
 
 
-@dataclass(frozen=True, slots=True)
-class Report:
+class Report(Record):
     """A runner's latest progress report on the attempt with ``token``, including its agent's output.
 
     ``time`` and ``cost`` mean the same as in the attempt's ``AttemptBooking``, but are more recent.

@@ -3,7 +3,7 @@
 import asyncio
 from collections import Counter
 from collections.abc import Sequence
-from dataclasses import replace as replace_fields
+from copy import replace as replace_fields
 
 from msgspec.structs import replace as replace_struct
 
@@ -12,7 +12,7 @@ from bot.api.caller import Caller, build_caller
 from bot.api.calls import Calls
 from bot.api.staleness import STALE_REASON
 from bot.basics.errors import OperationFailed, Outage, UserMistake
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Duration, Index, IssueId
 from bot.features.agents.claims.barriers import AgentBarrier, find_runner_barrier
 from bot.features.agents.claims.inbounds import WorkCalled, WorkCallVerb

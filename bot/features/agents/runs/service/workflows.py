@@ -3,7 +3,7 @@
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.basics.errors import UserMistake
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.features.agents.runs.facts import EndCalled
 from bot.features.agents.runs.workflows.arguments import ApproveWorkflowDiffs, ListWorkflowDiffs, WaitingDiff
 from bot.features.agents.runs.workflows.facts import WorkflowApprovalCalled

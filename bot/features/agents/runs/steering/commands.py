@@ -1,6 +1,5 @@
 """Defines the syntax of ``/ecos run`` and ``/ecos close``, and finds the items that a person gives them for."""
 
-from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId, Permission
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import format_item_argument, format_together_option
@@ -13,7 +12,6 @@ from bot.record.inbound import CommentWritten
 from bot.text.mentions import ItemMention
 
 
-@dataclass(frozen=True, slots=True)
 class RunCommand(Command):
     """The command ``/ecos run``, which gives an issue, or the issues of a plan, to the runners."""
 
@@ -22,7 +20,6 @@ class RunCommand(Command):
     """Whether the issues of a plan run together, or None for the default."""
 
 
-@dataclass(frozen=True, slots=True)
 class CloseCommand(Command):
     """The command ``/ecos close``, which closes a merged plan, or an issue that needs no change."""
 

@@ -4,7 +4,7 @@ A request stands in for the label that runners need. It approves no outsider's t
 The command also allows what other people have asked for at the item, which may be a pull request.
 """
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, Permission, RepoId
 from bot.commands.arguments import ArgumentSlot
 from bot.features.agents.proposals.texts import SplitMistake

@@ -2,7 +2,7 @@
 
 from functools import cache, cached_property
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Duration, IssueId, Permission
 from bot.features.agents.claims.of_repairs.second_run import find_second_run_deadline
 from bot.features.agents.proposals.facts import SPLITS

@@ -2,8 +2,10 @@
 
 from collections.abc import Mapping
 
+from msgspec import field
+
 from bot.api.rpc.versions import Client
-from bot.basics.frozen import dataclass, field, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.orchestrator.decide.writer_rights import PermissionCache
 from bot.orchestrator.runtime.context import WorkerContext
@@ -11,8 +13,7 @@ from bot.state.feature_tables.bookings import LimitSettings
 from bot.work.named_people import NamedPeople
 
 
-@dataclass(frozen=True, slots=True)
-class Runner:
+class Runner(Record):
     """One process of ``ecos run``, as its last request for work describes it."""
 
     profile: str
@@ -64,8 +65,7 @@ class Runner:
         return self.visible_repos is None or repo in self.visible_repos
 
 
-@dataclass(frozen=True, slots=True)
-class LiveFacts:
+class LiveFacts(Record):
     """What only the running bot knows. The defaults describe a bot that does not run."""
 
     runners: tuple[Runner, ...] = ()

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Instant, IssueId, Permission
 from bot.features.agents.claims.barriers import list_agent_issues
 from bot.features.agents.runs.consent.facts import RequestWaitSeen

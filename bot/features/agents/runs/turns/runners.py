@@ -3,7 +3,7 @@
 from functools import cache, cached_property, partial
 
 from bot.api.rpc.versions import Client
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import DAY, HOUR, Duration, IssueId
 from bot.features.agents.claims.barriers import find_policy_barrier
 from bot.features.agents.claims.of_repairs.rules import may_take_repair

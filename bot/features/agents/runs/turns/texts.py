@@ -1,6 +1,6 @@
 """Renders a turn as sentences that say what happens next, or what a person must do."""
 
-from dataclasses import replace
+from copy import replace
 from typing import TypedDict
 
 from bot import __version__

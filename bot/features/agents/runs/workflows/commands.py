@@ -2,7 +2,6 @@
 
 from typing import ClassVar
 
-from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import Permission, RepoId
 from bot.commands.command import Command
 from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
@@ -24,7 +23,6 @@ from bot.record.snapshots import Actor
 from bot.state.keys import make_item_key
 
 
-@dataclass(frozen=True, slots=True)
 class ApproveWorkflows(Command):
     """The command ``/ecos approve --workflows``, which lets runners push the changes that ecos has shown."""
 

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Iterator
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.features.agents.runs.facts import EndCalled
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -22,8 +22,7 @@ from bot.state.keys import make_item_key
 from bot.state.model import State
 
 
-@dataclass(frozen=True, slots=True)
-class ShownDiff:
+class ShownDiff(Record):
     """The version of an issue's change of workflows that a person was shown."""
 
     issue: IssueId

@@ -4,7 +4,7 @@ import re
 from collections.abc import Callable, Collection, Iterable
 from hashlib import sha256
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, TextId
 from bot.features.agents.runs.workflows.facts import ShownDiff
 from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS, find_unapproved_workflows
@@ -16,8 +16,7 @@ from bot.work.status import WorkModel
 _BLOB_IDS = re.compile(r"^index [0-9a-f]+\.\.[0-9a-f]+(?: 100644)?\n", re.MULTILINE)
 
 
-@dataclass(frozen=True, slots=True)
-class EqualDiffs:
+class EqualDiffs(Record):
     """One change of workflows, with all issues that make it."""
 
     issues: tuple[IssueId, ...]

@@ -1,8 +1,8 @@
 """The handlers of the tools for sessions. A caller's rights in a session are its rights on the session's issue."""
 
 import asyncio
-import dataclasses
 import re
+from copy import replace
 from typing import cast
 
 from bot.api.arguments import JsonObject, validate_text
@@ -10,7 +10,6 @@ from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.api.result_truncation import truncate_result
 from bot.basics.errors import UserMistake
-from bot.basics.frozen import replace
 from bot.basics.vocabulary import Instant, Permission, TextId
 from bot.config.values import quote_for_error
 from bot.features.agents.sessions.inbounds import SessionCalled, SessionVerb
@@ -194,7 +193,7 @@ class SessionTools:
         """Erase one note, the pad, or everything in a session."""
         if caller.grant == OPERATOR_GRANT:  # `ecos erase` also erases what is out of reach
             repos = caller.sees | find_unreachable_repos(caller.state)
-            caller = dataclasses.replace(caller, sees=repos, works=repos)
+            caller = replace(caller, sees=repos, works=repos)
         call = _build_session_call(caller, request.session, SessionVerb.ERASE)
         target = request.note.strip().lower()
         message = await _erase_from_sessions(caller, call, target, self._calls, self._sessions)

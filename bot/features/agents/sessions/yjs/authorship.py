@@ -10,7 +10,7 @@ from collections import defaultdict, deque
 from collections.abc import Collection, Iterator, Sequence
 
 from bot.basics.errors import UserMistake
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Duration, Instant
 from bot.features.agents.sessions.yjs.document import SessionDocument
 from bot.features.agents.sessions.yjs.ranges import IdRangeSet
@@ -23,8 +23,7 @@ MAX_CLOCK_SKEW = Duration(300_000)
 _NOTE_KEY_PATTERN = re.compile(r"[\w.:-]{1,64}", re.ASCII)
 
 
-@dataclass(frozen=True, slots=True)
-class CheckedUpdate:
+class CheckedUpdate(Record):
     """The accepted part of a client's update, and what was left out of it."""
 
     accepted: YjsUpdate

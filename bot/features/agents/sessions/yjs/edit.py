@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Instant
 from bot.features.agents.sessions.yjs.binary import BinaryReader, pack_values
 from bot.features.agents.sessions.yjs.ranges import IdRangeSet
@@ -22,8 +22,7 @@ Twice as many, at 4 bytes each, are within ``MAX_GOSSIP_ITEM_BYTES``.
 """
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class AcceptedEdit:
+class AcceptedEdit(Record, order=True):
     """An accepted Yjs update, with the time and the writer that the accepting replica saw."""
 
     at: Instant

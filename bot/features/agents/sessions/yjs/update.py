@@ -8,7 +8,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from bot.basics.errors import UserMistake
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Instant
 from bot.features.agents.sessions.yjs.binary import (
     DOUBLE_TAG,
@@ -43,8 +43,7 @@ IdRange = tuple[int, int, int]
 """A range of Yjs ids: a client, and the start and the exclusive end of a range of its clock."""
 
 
-@dataclass(frozen=True, slots=True)
-class YjsInsertion:
+class YjsInsertion(Record):
     """One insertion of a Yjs update: a note under ``key``, or text in the pad between ``left`` and ``right``."""
 
     client: int
@@ -90,8 +89,7 @@ class YjsInsertion:
         return replace(self, clock=start, length=end - start, content=content, left=left)
 
 
-@dataclass(frozen=True, slots=True)
-class YjsUpdate:
+class YjsUpdate(Record):
     """A decoded Yjs update: its insertions, and the ranges of ids that it deletes."""
 
     insertions: tuple[YjsInsertion, ...] = ()

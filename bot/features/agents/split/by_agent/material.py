@@ -3,7 +3,7 @@
 from pathlib import PurePosixPath
 from urllib.parse import unquote
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.crews.brief import Brief
 from bot.features.agents.proposals.code.files import CodeFetcher
@@ -25,8 +25,7 @@ from bot.text.hidden_text import strip_hidden_text
 from bot.text.plan.source_mark import parse_source_file_mark
 
 
-@dataclass(frozen=True, slots=True)
-class SourceFile:
+class SourceFile(Record):
     """The version of the file on GitHub from which a master issue was made."""
 
     repo: RepoId

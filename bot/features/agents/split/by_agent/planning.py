@@ -1,7 +1,8 @@
 """Has an agent make the proposal of one split, and sends an invalid answer back once."""
 
 from collections.abc import Awaitable, Callable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from functools import partial
 
 from bot.basics.errors import Outage

@@ -2,7 +2,7 @@
 
 from collections.abc import Awaitable, Callable, Sequence
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.features.agents.looks.asking import look_at
 from bot.features.agents.proposals.names import can_file_issues
 from bot.features.agents.split.choice.rule import (

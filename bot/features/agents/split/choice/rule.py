@@ -3,8 +3,10 @@
 from collections.abc import Callable, Collection, Mapping, Sequence
 from difflib import get_close_matches
 
+from msgspec import field
+
 from bot.basics.errors import UserMistake
-from bot.basics.frozen import dataclass, field
+from bot.basics.record import Record
 from bot.basics.vocabulary import RepoId, Visibility
 from bot.features.agents.proposals.names import can_file_issues
 from bot.features.agents.split.choice.prose import read_prose_selectors
@@ -39,8 +41,7 @@ _LEFT_OUT_REASONS = {
 }
 
 
-@dataclass(frozen=True, slots=True)
-class ChoiceScope:
+class ChoiceScope(Record):
     """The repositories that exist for a person, or for the readers of a thread. No answer depends on the others."""
 
     state: State
@@ -57,8 +58,7 @@ class ChoiceScope:
         return None if repo is None else str(self.state.repositories[repo].snapshot.name)
 
 
-@dataclass(frozen=True, slots=True)
-class ListedRepository:
+class ListedRepository(Record):
     """A repository with what only GitHub's list says of it."""
 
     snapshot: RepositorySnapshot
@@ -67,8 +67,7 @@ class ListedRepository:
     topics: tuple[str, ...] = ()
 
 
-@dataclass(frozen=True, slots=True)
-class ChoiceFacts:
+class ChoiceFacts(Record):
     """What a choice needs besides the state, unless it has only names."""
 
     listed: Mapping[RepoId, ListedRepository] = field(default_factory=dict)
@@ -77,8 +76,7 @@ class ChoiceFacts:
     """The searches that match, for each repository that a runner has looked at."""
 
 
-@dataclass(frozen=True, slots=True)
-class RepositoryChoice:
+class RepositoryChoice(Record):
     repos: tuple[RepoId, ...] = ()
     left_out: tuple[LeftOutRepositories, ...] = ()
     without_users: tuple[RepoId, ...] = ()

@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from enum import Enum, StrEnum, auto
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.features.agents.split.choice.words import is_except_word, split_repository_names, unquote
 
 MAX_NAMES_LEFT_OUT = 50
@@ -28,8 +28,7 @@ SEARCH_KINDS = (SelectorKind.FILE, SelectorKind.LANGUAGE, SelectorKind.TEXT)
 _KIND_BY_PREFIX = {kind.name.lower(): kind for kind in (SelectorKind.TOPIC, SelectorKind.USERS, *SEARCH_KINDS)}
 
 
-@dataclass(frozen=True, slots=True)
-class Selector:
+class Selector(Record):
     """One part of a choice, which adds repositories, narrows them or takes them out."""
 
     kind: SelectorKind
@@ -63,8 +62,7 @@ class LeftOutReason(StrEnum):
     """A search was asked for, and the readers of the answer may know of it, but not of its files."""
 
 
-@dataclass(frozen=True, slots=True)
-class LeftOutRepositories:
+class LeftOutRepositories(Record):
     """The repositories that match a choice, but get no work for one reason."""
 
     reason: LeftOutReason

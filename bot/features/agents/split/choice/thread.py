@@ -1,7 +1,7 @@
 """Chooses the repositories of a split among those that the plan's readers may know of, and says so in its proposal."""
 
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
+from copy import replace
 from functools import partial
 
 from bot.basics.errors import Outage

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.proposals import comment
 from bot.features.agents.proposals.facts import NewDependency, SplitPart
@@ -12,8 +12,7 @@ from bot.features.agents.split.dependency_check import DependencyCheck
 from bot.orchestrator.say.audience import Audience
 
 
-@dataclass(frozen=True, slots=True)
-class TickedDependencies:
+class TickedDependencies(Record):
     """The result of checking the ticked dependencies of a proposal: those to link, and the mistakes in the others."""
 
     parts: tuple[SplitPart, ...]

@@ -1,7 +1,8 @@
 """Adds the missing dependencies to the text of a proposal: those that the plan's order implies, and a model's."""
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from bot.basics.vocabulary import IssueId
 from bot.crews.proposal import MAX_PROPOSED_DEPENDENCIES, ProposedDependency

@@ -1,6 +1,6 @@
 """Defines the events of a wish."""
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
@@ -18,8 +18,7 @@ class WishSubmitted(FeatureInbound):
     words: Span
 
 
-@dataclass(frozen=True, slots=True)
-class Handover:
+class Handover(Record):
     """A recipient of a wish, with the pull request that is to be repaired for it, or itself if it has none."""
 
     recipient: IssueId

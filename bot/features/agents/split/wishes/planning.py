@@ -1,8 +1,8 @@
 """Tells the planner where the plan of a wish stands, and checks its answer."""
 
-from dataclasses import replace
+from copy import replace
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, TextId
 from bot.crews.brief import Brief
 from bot.crews.proposal import MAX_REPLY_LENGTH, EarlierWish, IssueAtWork, Proposal
@@ -36,8 +36,7 @@ MAX_CHARS_OF_ISSUES = 30_000
 """What the tasks, summaries and findings of all issues may take of the planner's prompt."""
 
 
-@dataclass(frozen=True, slots=True)
-class WishAnswer:
+class WishAnswer(Record):
     """The checked answer of a planner to a wish."""
 
     concerned: tuple[IssueId, ...]

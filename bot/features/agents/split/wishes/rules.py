@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId, Permission
 from bot.features.agents.repairs.commands import admit_request, list_request_read_keys
 from bot.features.agents.repairs.hold_lifting import lift_holds_for_repair_request

@@ -2,7 +2,7 @@
 
 from collections.abc import Container, Sequence
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, ItemState, RepoId
 from bot.features.agents.proposals.facts import SPLITS
 from bot.features.agents.repairs.script_reruns import can_rerun_script

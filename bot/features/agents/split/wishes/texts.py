@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from typing import ClassVar
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, Language, Visibility
 from bot.features.agents.repairs.wishes import MAX_WAITING_WISHES, WishAccepted, WishRefused, read_planner_reply
 from bot.features.agents.split.wishes.inbounds import WishAdvanced, WishSubmitted
@@ -35,8 +35,7 @@ class WishReported(Message):
     wish: Wish
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class WishRow:
+class WishRow(Record, kw_only=True):
     """A wish as the review shows it."""
 
     by: str

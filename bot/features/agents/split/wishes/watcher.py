@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 
 from bot.api.attributed_text import TextTrustChecker
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, ItemState, Permission, RepoId
 from bot.features.agents.split.lookups import SplitLookups
 from bot.features.agents.split.planner_choice import has_planner

@@ -5,7 +5,8 @@ Usually a unit is one share. But an issue has one repository, and is either for 
 
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping
-from dataclasses import dataclass, field, replace
+from copy import replace
+from dataclasses import dataclass, field
 from itertools import pairwise
 
 from bot.basics.vocabulary import IssueId, RepoId

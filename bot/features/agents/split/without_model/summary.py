@@ -1,7 +1,7 @@
 """Chooses the few lines that sum up an issue above its copied passage. Pure."""
 
 from collections.abc import Sequence
-from dataclasses import replace
+from copy import replace
 
 from bot.features.agents.split.without_model.shares import Share
 from bot.features.agents.split.without_model.titles import render_inert_line

@@ -2,10 +2,10 @@
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import replace
+from copy import replace
 from functools import cache
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import FactId, IssueId, RepoId
 from bot.crews.brief import Brief
 from bot.crews.proposal import Passage, ProposedIssue
@@ -32,8 +32,7 @@ from bot.text.units.wording import is_placeholder
 from bot.work.graph import find_reachable
 
 
-@dataclass(frozen=True, slots=True)
-class UnitIssues:
+class UnitIssues(Record):
     """The issues that are proposed for a plan's open units, with remarks for the approver."""
 
     issues: tuple[ProposedIssue, ...]

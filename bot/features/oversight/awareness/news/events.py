@@ -1,9 +1,9 @@
 """Selects what is worth a message: among the things that need the user, and the merges that have ended."""
 
 from collections.abc import Iterable, Iterator
-from dataclasses import replace
+from copy import replace
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId, RepoId
 from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.runs.turns.finder import find_approval_subject
@@ -34,8 +34,7 @@ MERGE_STOPPED = "merge-stopped"
 _QUESTIONS = (AwarenessRuleId.QUESTION, AwarenessRuleId.NOT_PLANNED)
 
 
-@dataclass(frozen=True, slots=True)
-class Event:
+class Event(Record):
     """Something that the user should hear of. It holds no text that a person or an agent wrote."""
 
     kind: str

@@ -5,7 +5,7 @@ One decision both posts a comment and records its turns, so each is told once, w
 
 from typing import ClassVar
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Duration, Index, Instant, IssueId, RepoId, TextId
 from bot.orchestrator.inputs.adoption import is_adopted
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -24,8 +24,7 @@ ToldCauses = tuple[tuple[str, Duration], ...]
 """The keys of events, sorted, each with how long it must have been gone before it is news again."""
 
 
-@dataclass(frozen=True, slots=True)
-class ToldTurns:
+class ToldTurns(Record):
     """What needs no further comment in one thread."""
 
     causes: ToldCauses

@@ -1,7 +1,7 @@
 """Words the comment that tells a person that it is their turn."""
 
 from collections.abc import Sequence
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import IssueId
 from bot.features.oversight.awareness.needs import Entry, NeedKind, describe_entry

@@ -2,7 +2,7 @@
 
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.turn import Turn, TurnCause

@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Sequence
 
 from bot.basics.backoff import compute_backoff
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import DAY, Duration, Instant, IssueId
 from bot.features.agents.runs.turns.live_facts import LiveFacts, get_live_facts
 from bot.features.oversight.awareness.needs import Entry

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.head_tests.result import is_result_pending
 from bot.features.agents.runs.turn import Turn, TurnCause

@@ -1,6 +1,6 @@
 """Describes the stage of a plan together with the button of its next step."""
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, Language
 from bot.features.oversight.awareness.next_step.finder import StepFinder
 from bot.features.oversight.awareness.next_step.wording import describe_step

@@ -6,7 +6,7 @@ The merge's judge says what stops a pull request, and the turns say who moves. T
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.turn import Mover, Turn, TurnCause
 from bot.features.oversight.awareness.next_step.step import MergeProspect, NextStep, StepKind
@@ -43,8 +43,7 @@ REPAIRABLE_DOUBTS = (
 """The doubts that name a fault. Any other may be about something that the person has wanted."""
 
 
-@dataclass(frozen=True, slots=True)
-class PullStanding:
+class PullStanding(Record):
     """What the judge and the findings say of one open pull request."""
 
     pull: IssueId
@@ -60,8 +59,7 @@ class PullStanding:
     doubts: tuple[Finding, ...] = ()
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class StepFacts:
+class StepFacts(Record, kw_only=True):
     """All that decides the next step of ``item``."""
 
     item: IssueId

@@ -3,7 +3,7 @@
 from enum import StrEnum
 from typing import assert_never
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import DraftId, IssueId
 from bot.features.agents.runs.turn import Mover, Turn, TurnCause
 from bot.features.pulls.merging.request.prediction_data import HaltedPull, LeftOut
@@ -32,8 +32,7 @@ class StepKind(StrEnum):
     """Nothing: the item has ended, or ecos has no part in it."""
 
 
-@dataclass(frozen=True, slots=True)
-class MergeProspect:
+class MergeProspect(Record):
     """What a request to merge an item would come to now."""
 
     pulls: tuple[IssueId, ...] = ()
@@ -50,8 +49,7 @@ class MergeProspect:
     """Whether all that was merged is taken back again."""
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class NextStep:
+class NextStep(Record, kw_only=True):
     """What comes next at a plan, an issue or a pull request."""
 
     kind: StepKind

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Sequence
 from functools import partial
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, Language
 from bot.features.agents.runs.head_tests.result import judge_head
 from bot.features.agents.runs.turn import Mover, Turn, TurnCause
@@ -43,8 +43,7 @@ FormatCommand = Callable[[Sequence[str]], str]
 """Joins the words after ``ecos`` into a command that the reader can type."""
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class StepDescription:
+class StepDescription(Record, kw_only=True):
     """A next step as JSON and the dashboard's pages have it."""
 
     kind: StepKind

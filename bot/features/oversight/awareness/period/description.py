@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId, Language
 from bot.features.oversight.awareness.next_step.wording import FormatCommand, StepDescription, describe_step
 from bot.features.oversight.awareness.period.status import PeriodStatus, PlanStatus
@@ -12,8 +12,7 @@ from bot.text.markdown.strip import strip_markdown
 from bot.work.reasons import WorkStatus
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class ItemRow:
+class ItemRow(Record, kw_only=True):
     """A plan, or an item of its work."""
 
     name: str
@@ -25,8 +24,7 @@ class ItemRow:
     linked_by_model: bool
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class StuckRow:
+class StuckRow(Record, kw_only=True):
     """An item that is blocked or on hold."""
 
     item: ItemRow
@@ -34,8 +32,7 @@ class StuckRow:
     blockers: tuple[ItemRow, ...]
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class PlanDescription:
+class PlanDescription(Record, kw_only=True):
     """The status of one plan. :class:`PlanStatus` explains the lists."""
 
     plan: ItemRow
@@ -56,8 +53,7 @@ class PlanDescription:
     """The number of suggestions that wait."""
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class PeriodDescription:
+class PeriodDescription(Record, kw_only=True):
     """The status of several plans, from ``since`` until now."""
 
     since: Instant

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId
 from bot.features.oversight.awareness.next_step.step import NextStep
 from bot.orchestrator.say.audience import Audience
@@ -25,8 +25,7 @@ FindStep = Callable[[IssueId], NextStep | None]
 """Returns the next step of a plan, or None if the view cannot know it."""
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class PlanStatus:
+class PlanStatus(Record, kw_only=True):
     """The status of one plan. Its lists leave out the work of the master issues in it, which have their own."""
 
     plan: IssueId
@@ -65,8 +64,7 @@ class PlanStatus:
         return not (self.has_changed or self.blocked or self.on_hold)
 
 
-@dataclass(frozen=True, slots=True)
-class PeriodStatus:
+class PeriodStatus(Record):
     """The status of several plans from ``since`` until now."""
 
     since: Instant

@@ -1,6 +1,6 @@
 """Gives the weekly digest its beginning. Pure."""
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId
 from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
@@ -11,8 +11,7 @@ from bot.features.oversight.awareness.period.texts import render_period_status
 from bot.orchestrator.say.audience import Audience
 
 
-@dataclass(frozen=True, slots=True)
-class PreparedStatus:
+class PreparedStatus(Record):
     """A status, and the ``audience`` for which it was built a moment before its comment is written."""
 
     period: PeriodStatus

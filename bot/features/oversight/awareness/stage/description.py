@@ -1,6 +1,6 @@
 """Words the position of a plan for pages and the terminal: its stage and its headline."""
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, Language
 from bot.features.agents.batches.left_out import describe_left_out_repositories
 from bot.features.oversight.awareness.stage.position import (
@@ -22,8 +22,7 @@ TEXTS = MessageTemplates(__file__)
 _STAGES_OF_MERGE = (PlanStage.MERGING, PlanStage.MERGED)
 
 
-@dataclass(frozen=True, slots=True)
-class StageDescription:
+class StageDescription(Record):
     """Where a plan is, in plain text."""
 
     stage: PlanStage

@@ -2,7 +2,7 @@
 
 from collections.abc import Collection, Iterable
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import FOREVER, IssueId, ItemState
 from bot.features.agents.runs.turn import Mover, Turn, TurnCause
 from bot.features.agents.runs.turns.finder import TurnFinder

@@ -4,9 +4,9 @@ Only the leader knows which runners are there, and only GitHub has the comments.
 follows from the state like every other text, and survives a change of leader unchanged.
 """
 
-from types import MappingProxyType
+from msgspec import field
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.turn import Turn
 from bot.features.oversight.awareness.stage.position import PlanCondition, PlanPosition
@@ -17,16 +17,13 @@ from bot.state.model import State
 from bot.state.tables import FeatureTable
 
 
-@dataclass(frozen=True, slots=True)
-class PlanOutlook:
+class PlanOutlook(Record):
     """Where a plan is and whose turn it is, for the readers of its thread."""
-
-    STORED_NAMES = MappingProxyType({"comment_findings": "comment_caveats"})
 
     position: PlanPosition
     turns: tuple[Turn, ...] = ()
     """Those of a person, or else the next ones."""
-    comment_findings: tuple[ObservedFinding, ...] = ()
+    comment_findings: tuple[ObservedFinding, ...] = field(default=(), name="comment_caveats")
     digest: str = ""
     """The digest of the roll-up's opening, so that a new verdict or check is a change too."""
 

@@ -2,7 +2,7 @@
 
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import DraftId, IssueId
 
 
@@ -69,8 +69,7 @@ OBSTRUCTED_CONDITIONS = (
 """The conditions in which a person must remove an obstacle."""
 
 
-@dataclass(frozen=True, slots=True)
-class StageCounts:
+class StageCounts(Record):
     """How many of a plan's issues, at any depth, have got how far."""
 
     total: int = 0
@@ -92,8 +91,7 @@ class StageCounts:
     """The issues and sub-plans that stay open although their work is merged."""
 
 
-@dataclass(frozen=True, slots=True)
-class PlanPosition:
+class PlanPosition(Record):
     """Where a plan is."""
 
     condition: PlanCondition

@@ -1,6 +1,6 @@
 """Adds up the time and cost of a plan's agents."""
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.bookings import MICROS_PER_DOLLAR, Usage
@@ -10,8 +10,7 @@ from bot.work.plan import find_contained_work
 from bot.work.status import WorkModel
 
 
-@dataclass(frozen=True, slots=True)
-class PlanUsage:
+class PlanUsage(Record):
     """What the planning, attempts, repairs and reviews of a plan have used, once ended. Dropped issues count."""
 
     total: Usage

@@ -5,7 +5,7 @@ from functools import partial
 from typing import Protocol, runtime_checkable
 
 from bot.basics.errors import Outage, UserMistake
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import HOUR, DraftId, Duration, Instant, IssueId, RepoId, TextId
 from bot.features.agents.runs.turns.live_facts import get_live_facts
 from bot.features.oversight.preflight.in_proposal.texts import render_preflight
@@ -47,8 +47,7 @@ MAX_REPEATED_CHECKS = 3
 """How often a check is repeated because a request failed. One with more gaps than this would only fail again."""
 
 
-@dataclass(frozen=True, slots=True)
-class CheckConditions:
+class CheckConditions(Record):
     """What a preflight was made for. It is made again when any of this changes."""
 
     repos: tuple[RepoId, ...]

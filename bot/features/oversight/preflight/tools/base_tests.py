@@ -6,7 +6,7 @@ from itertools import count
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Duration, Instant, RepoId
 from bot.features.agents.runs.service.jobs.kind import JobKind
 from bot.features.agents.runs.service.runner_calls import RunnerCalls

@@ -3,9 +3,11 @@
 import asyncio
 from collections.abc import Mapping
 
+from msgspec import Struct, field
+
 from bot.api.caller import Caller
 from bot.api.calls import Calls
-from bot.basics.frozen import dataclass, field, replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Duration, Instant, RepoId
 from bot.features.oversight.preflight.reported import select_rows
 from bot.features.oversight.preflight.tools.base_tests import BaseTestJobs
@@ -26,8 +28,7 @@ UNREAD_LIFETIME = Duration(600_000)
 """How long a report that came too late is kept for the next request, as when a runner with ``--once`` has come by."""
 
 
-@dataclass(slots=True)
-class _Check:
+class _Check(Struct):
     job: Job
     posted_at: Instant
     has_ended: asyncio.Event = field(default_factory=asyncio.Event)

@@ -5,7 +5,7 @@ from functools import partial
 
 from bot.api.caller import Caller
 from bot.basics.errors import UserMistake
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import RepoId
 from bot.features.agents.runs.service.agent_callers import validate_profile_name
 from bot.features.oversight.preflight.tools.posting import OneResultJob

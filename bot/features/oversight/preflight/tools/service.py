@@ -9,7 +9,7 @@ from typing import Protocol
 from bot.api.at_leader import LeaderHandlers
 from bot.api.caller import Caller
 from bot.basics.errors import Outage
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.config.variables import PRACTICE_COMMAND
 from bot.features.agents.runs.service.handlers import RunService

@@ -1,9 +1,9 @@
 """Makes preflights for the readers of a plan's thread. Only the leader runs this."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.api.caller import Caller, build_caller
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId
 from bot.features.oversight.preflight.in_proposal.worker import CheckConditions
 from bot.features.oversight.preflight.tools.manual_steps import check_steps_between
@@ -17,8 +17,7 @@ from bot.runner_api.preflight import Preflight, PreflightRequest
 from bot.state.visibility import may_show_code
 
 
-@dataclass(frozen=True, slots=True)
-class ThreadChecks:
+class ThreadChecks(Record):
     """Implements ``ProposalChecker``."""
 
     service: PreflightService

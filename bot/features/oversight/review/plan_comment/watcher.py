@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from functools import cache, partial
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import HOUR, Duration, Instant, IssueId, RepoId
 from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS, LiveFacts, get_live_facts

@@ -4,7 +4,7 @@ The brief has only texts that a draft of ``--link-theory`` could send.
 """
 
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
+from copy import replace
 from operator import attrgetter
 
 from bot.basics.vocabulary import DAY, FactId, Instant, IssueId

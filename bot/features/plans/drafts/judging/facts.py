@@ -1,6 +1,6 @@
 """Records which plans a model may judge suggestions for, when it last did, and its verdicts."""
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.features.plans.drafts.facts import AutoUpdateStarted, JudgingAllowed
 from bot.features.plans.drafts.table import LINK_THEORY_SECTIONS

@@ -5,7 +5,7 @@ not continued: its suggestions are judged with those of the next day.
 """
 
 from collections.abc import Awaitable
-from dataclasses import replace
+from copy import replace
 from functools import partial
 
 from bot.basics.errors import Outage

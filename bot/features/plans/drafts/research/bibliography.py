@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Language
 from bot.features.plans.drafts.research.matcher import CheckedReference, ReferenceStatus
 from bot.features.plans.drafts.research.paper_search import MAX_CHECKED_REFERENCES, PaperSearch
@@ -14,8 +14,7 @@ from bot.text.templates import Markdown, MessageTemplates
 TEXTS = MessageTemplates(__file__)
 
 
-@dataclass(frozen=True, slots=True)
-class Bibliography:
+class Bibliography(Record):
     """The rendered result of checking a text's references."""
 
     text: str

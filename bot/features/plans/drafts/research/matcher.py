@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterable
 from enum import StrEnum
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.features.plans.drafts.research.references import PaperReference
 from bot.orchestrator.runtime.paper_library import Paper, extract_keywords, split_normalized_words
 
@@ -26,8 +26,7 @@ class ReferenceStatus(StrEnum):
     NOT_CHECKED = "not-checked"
 
 
-@dataclass(frozen=True, slots=True)
-class CheckedReference:
+class CheckedReference(Record):
     """A reference with the status of its check, and the paper that was found for it."""
 
     reference: PaperReference

@@ -1,7 +1,7 @@
 """Decides which requests to arXiv and Crossref are made to check references and to suggest papers."""
 
 from collections.abc import Sequence
-from dataclasses import replace
+from copy import replace
 
 from bot.features.plans.drafts.research.matcher import (
     CheckedReference,

@@ -7,7 +7,7 @@ also needs a year, and "et al." or initials. Code blocks, images and HTML commen
 import re
 from collections.abc import Iterator
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.features.plans.drafts.research.citation import parse_citation
 from bot.orchestrator.runtime.paper_library import ARXIV_ID, DOI, split_normalized_words
 from bot.text.bot_address import strip_hidden_characters
@@ -55,8 +55,7 @@ _PAPER_ID = compile_lazily(
 _SCHOLARLY_AUTHORS = compile_lazily(r"\bet al\b|\w, [A-Z]\.|\b[A-Z]\. [A-Z]\w")
 
 
-@dataclass(frozen=True, slots=True)
-class PaperReference:
+class PaperReference(Record):
     """A reference to a paper, with the fields that somebody wrote."""
 
     title: str = ""

@@ -1,7 +1,8 @@
 """Reads what a person approves with a comparison: its section, its gaps, and the work of its passages. Pure."""
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from bot.basics.vocabulary import DraftId, IssueId
 from bot.crews import strict_json

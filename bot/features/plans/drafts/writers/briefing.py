@@ -5,7 +5,8 @@ Pure. Everything in it may be read by all readers of the draft (P6), and only co
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from itertools import count
 
 from bot.basics.vocabulary import DAY, FactId, IssueId, ItemKind, ItemState, Language, Relation

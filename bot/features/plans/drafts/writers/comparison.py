@@ -6,7 +6,8 @@ about new passages or new work, but no sentence, and no pair that rests on simil
 
 from collections import Counter
 from collections.abc import Callable, Container, Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 
 from bot.basics.vocabulary import FactId, IssueId, TextId
 from bot.crews import strict_json

@@ -5,8 +5,8 @@ one stopped, and nothing is generated twice. The cost of each model call is book
 replaces its bookings by the real cost; if the crew fails or dies, they stay.
 """
 
-import dataclasses
 from collections.abc import Awaitable, Callable
+from copy import replace
 from functools import partial
 from typing import ClassVar
 
@@ -233,16 +233,16 @@ class DraftRunner(DraftWriter):
             reservation=reservation,
             book=partial(self._budgets.book, name, draft.item),
         )
-        job = dataclasses.replace(job, ask=ask) if ask else job
+        job = replace(job, ask=ask) if ask else job
         finished = await self._run_job(job, draft, on_step)
         for step in step_tasks:
             await step
         if finished.trouble:
             last_allowance = self._budgets.reserved.get(name, allowance)  # a job that waited has got a new one
             trouble = add_budget_advice(finished.trouble, last_allowance, self._compute_left_of_run(draft))
-            finished = dataclasses.replace(finished, trouble=trouble)
+            finished = replace(finished, trouble=trouble)
         # steps from before a restart may be another model's
-        return dataclasses.replace(finished, model="") if logged_steps else finished
+        return replace(finished, model="") if logged_steps else finished
 
     async def _run_job(self, job: Job, draft: Draft, on_step: Callable[[Step], None]) -> Finished:
         """Give ``job`` to the agent of ``--agent``, or else to a crew, or else to the planner if it may take it."""
@@ -257,7 +257,7 @@ class DraftRunner(DraftWriter):
                 return finished
         # A person who has stopped the agent at its search words does not want it to start again for the matching.
         if failure := self._agent_failures.get(job.draft):
-            return dataclasses.replace(build_crew_result((), job.brief, failure.trouble, failure.fault), agent=profile)
+            return replace(build_crew_result((), job.brief, failure.trouble, failure.fault), agent=profile)
         drafting = AgentDrafting(
             draft=draft,
             profile=profile,

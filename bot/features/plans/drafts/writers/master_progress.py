@@ -5,7 +5,7 @@ It uses only what the readers of that issue may know.
 
 from collections.abc import Iterable, Iterator
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId
 from bot.features.plans.drafts.facts import MasterStatus, StatusMark
 from bot.features.plans.drafts.table import get_seen_marks
@@ -21,8 +21,7 @@ from bot.work.period import list_finished_work, sort_by_last_change
 from bot.work.reasons import ReasonKind
 
 
-@dataclass(frozen=True, slots=True)
-class MasterProgress:
+class MasterProgress(Record):
     """The status of a master issue, and its work sorted by state."""
 
     status: MasterStatus

@@ -1,7 +1,7 @@
 """Checks the papers that an issue cites, and reports whether its bibliography has changed."""
 
 from contextlib import suppress
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import DraftId, IssueId, Visibility

@@ -5,7 +5,7 @@ that the crew found. A model's summary stands above them.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import replace
+from copy import replace
 from itertools import chain, groupby
 from textwrap import wrap
 

@@ -6,7 +6,9 @@ States and links come from facts. People's words are quoted as plain text, and a
 import re
 from collections.abc import Callable, Collection, Iterator, Sequence
 
-from bot.basics.frozen import dataclass, field, replace
+from msgspec import field
+
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import FactId, IssueId, ItemState, Relation
 from bot.crews.brief import UNSAID, TheoryFact, WorkFact
 from bot.crews.item_results import Found, counts_as_work
@@ -84,8 +86,7 @@ def _repeats_line(sentence: str, line: TheoryFact, works: Sequence[WorkFact]) ->
     return not (works and keywords) or len(keywords & line_keywords) >= MIN_REPEATED_SHARE * len(line_keywords)
 
 
-@dataclass(frozen=True, slots=True)
-class ResultRow:
+class ResultRow(Record):
     """One result as an entry of a list, in Markdown."""
 
     sentence: str
@@ -113,8 +114,7 @@ class ResultRow:
         return replace(self, notes=(" ",) * bool(self.notes)).short
 
 
-@dataclass(frozen=True, slots=True)
-class ResultRenderer:
+class ResultRenderer(Record):
     """Renders the rows of one section. It shows the title of each item only once."""
 
     say: TemplateMacros

@@ -1,7 +1,7 @@
 """Reads the sessions of an issue, and adds their findings and decisions to its section, in one part per session."""
 
 import re
-from dataclasses import replace
+from copy import replace
 from itertools import count
 
 from bot.basics.errors import Outage

@@ -1,6 +1,6 @@
 """Writes the drafts that compare a plan with its work, and their automatic updates."""
 
-from dataclasses import replace
+from copy import replace
 from functools import partial
 from itertools import count
 

@@ -5,7 +5,7 @@ The client sends ETags, so reading an unchanged answer again does not count agai
 
 from collections.abc import Sequence
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import FOREVER, Instant
 from bot.features.pulls.merging.checks.ci_results import CiResults, fetch_ci_results
 from bot.features.pulls.merging.checks.due_workflows import fetch_workflows_due_on_pull
@@ -34,8 +34,7 @@ _EVENTS_WITHOUT_PUSH = ("dynamic", "schedule", "workflow_dispatch", "issues", "i
 """The usual events whose runs are on the newest commit of the default branch, although it did not cause them."""
 
 
-@dataclass(frozen=True, slots=True)
-class PullChecks:
+class PullChecks(Record):
     """The checks of a pull request's head, with their judgment."""
 
     report: CheckReport

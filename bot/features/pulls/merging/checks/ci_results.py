@@ -3,7 +3,7 @@
 from collections.abc import Collection, Iterator, Sequence
 from datetime import datetime
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Instant
 from bot.features.pulls.ci.job_starts import fetch_why_unstarted
 from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
@@ -17,8 +17,7 @@ _GREEN_OUTCOMES = (CheckOutcome.PASSED, CheckOutcome.SKIPPED)
 _RED_OUTCOMES = (CheckOutcome.FAILED, CheckOutcome.UNFINISHED)
 
 
-@dataclass(frozen=True, slots=True)
-class CiResults:
+class CiResults(Record):
     """All CI results of one commit."""
 
     checks: tuple[CheckResult, ...]

@@ -5,7 +5,7 @@ Only the files of the workflows can show that. In doubt, a check is still awaite
 
 from collections.abc import Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.features.pulls.ci.workflow_events import can_run_on_pull
 from bot.features.pulls.merging.checks.workflow_files import Workflows, fetch_merged_workflows, fetch_workflows
 from bot.features.pulls.merging.remote.remote_repository import MergeablePull, RemoteRepository
@@ -30,8 +30,7 @@ async def fetch_retired_keys(
     return {check.key for check in known} - can_come
 
 
-@dataclass(frozen=True, slots=True)
-class _PullWorkflows:
+class _PullWorkflows(Record):
     """The workflows of one pull request, with the results that it has."""
 
     pull: MergeablePull

@@ -5,7 +5,7 @@ from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
 from bot.api.remarks import is_addressed
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId, Index, Instant, IssueId, Relation, RepoId
 from bot.features.pulls.merging.comments.fetching import ThreadFetcher
 from bot.features.pulls.merging.comments.rule import (
@@ -32,8 +32,7 @@ MAX_SHOWN_CHARS = 2_000
 _SENTENCE_BREAK = re.compile(r"[.!?;]\s|\n")
 
 
-@dataclass(frozen=True, slots=True)
-class JudgedComment:
+class JudgedComment(Record):
     """A comment of a person with rights, and what has become of it."""
 
     thread: IssueId
@@ -51,8 +50,7 @@ class JudgedComment:
     images: tuple[str, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class CommentReport:
+class CommentReport(Record):
     comments: tuple[JudgedComment, ...] = ()
     unread: tuple[IssueId, ...] = ()
     """The items of which ecos could not read all comments."""

@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Sequence
 from enum import Enum, auto
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId, Instant, IssueId
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.comment_receipts import name_comment_version
@@ -15,8 +15,7 @@ class ThreadKind(Enum):
     PLAN = auto()
 
 
-@dataclass(frozen=True, slots=True)
-class ThreadComment:
+class ThreadComment(Record):
     """A comment, a review or a comment on a line."""
 
     id: CommentId
@@ -42,8 +41,7 @@ class ThreadComment:
         return name_comment_version(self.id, self.body)
 
 
-@dataclass(frozen=True, slots=True)
-class Recipient:
+class Recipient(Record):
     """An issue at which a runner has worked, with the versions of the comments that its agents have got."""
 
     issue: IssueId

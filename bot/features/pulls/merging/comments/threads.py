@@ -1,6 +1,6 @@
 """Lists the threads in which people comment on the work of a plan or a pull request, with their recipients. Pure."""
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import FOREVER, IssueId
 from bot.features.pulls.merging.comments.rule import Recipient, ThreadKind
 from bot.features.pulls.merging.request.dependencies import list_issues_of_pull
@@ -20,8 +20,7 @@ from bot.state.model import State
 from bot.work.surrounding_plans import list_nearest_plans
 
 
-@dataclass(frozen=True, slots=True)
-class Thread:
+class Thread(Record):
     item: IssueId
     kind: ThreadKind
     recipients: tuple[Recipient, ...]

@@ -3,8 +3,8 @@
 GitHub compares each only with its base. Nothing is read unless several go into one branch. Its coroutines raise Outage.
 """
 
-import dataclasses
 from collections.abc import Collection
+from copy import replace
 
 from bot.basics.errors import Outage
 from bot.features.pulls.merging.guards.pull_facts import MutualConflict
@@ -71,7 +71,7 @@ async def _compare_heads(remote: RemoteRepository, head: str, other_head: str, p
 async def _fetch_changes(remote: RemoteRepository, base: str, head: str) -> CommitComparison | None:
     """Fetch what ``head`` has changed since it left ``base``, or ``None`` if GitHub does not show that."""
     # A waiting merge asks again and again, and a cached answer costs no quota.
-    call = dataclasses.replace(build_comparison_call(remote.installation, remote.name, base, head), etag=None)
+    call = replace(build_comparison_call(remote.installation, remote.name, base, head), etag=None)
     try:
         return read_comparison(await remote.send(call))
     except Outage:  # GitHub always fails on a huge diff, and refuses the merge of a conflict anyway.

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from textwrap import indent
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.findings.warnings import WordedWarning, word_warnings
 from bot.features.pulls.merging.texts import TEXTS

@@ -2,7 +2,7 @@
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import ChangeReach, IssueId, RepoId
 from bot.features.pulls.merging.comments.answers import list_answered_remarks
 from bot.features.pulls.merging.comments.report import CommentReport
@@ -43,8 +43,7 @@ from bot.work.status import build_work_for_readers
 from bot.work.wishes import list_wishes_above
 
 
-@dataclass(frozen=True, slots=True)
-class MergeScope:
+class MergeScope(Record):
     """The pull requests that a merge of an item would take, and what is known of them beyond the state."""
 
     pulls: Sequence[PinnedPull]
@@ -53,7 +52,6 @@ class MergeScope:
     """The comments as GitHub has just given them. Without them, only stored words are quoted."""
 
 
-@dataclass(frozen=True, slots=True)
 class UsersFinding(Finding):
     """The finding that a library has users which its merge does not adapt."""
 
@@ -62,14 +60,12 @@ class UsersFinding(Finding):
     """The repositories whose manifests might name further users."""
 
 
-@dataclass(frozen=True, slots=True)
 class PlanObjection(Finding):
     """The finding that the reviewer of a plan objects."""
 
     is_outdated: bool = False
 
 
-@dataclass(frozen=True, slots=True)
 class OpenQuestion(Finding):
     """The finding that an agent waits for a person's word."""
 

@@ -2,7 +2,6 @@
 
 from collections.abc import Collection, Iterable, Iterator
 
-from bot.basics.frozen import dataclass
 from bot.basics.vocabulary import IssueId
 from bot.findings.finding import Finding
 from bot.findings.kinds import FindingKind
@@ -17,7 +16,6 @@ from bot.work.reverts import is_revert
 from bot.work.status import WorkModel
 
 
-@dataclass(frozen=True, slots=True)
 class RevertFinding(Finding):
     """The finding that a pull request builds on the merged ``bases``, which ``reverts`` take back."""
 

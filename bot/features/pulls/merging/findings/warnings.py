@@ -2,7 +2,7 @@
 
 from collections.abc import Collection, Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, Language, RepoId
 from bot.features.pulls.merging.comments.sending import format_sending_command
 from bot.features.pulls.merging.findings.listing import OpenQuestion, PlanObjection, UsersFinding
@@ -26,8 +26,7 @@ from bot.work.repairs import has_revert_failed
 MAX_SENDING_COMMANDS = 3
 
 
-@dataclass(frozen=True, slots=True)
-class WordedWarning:
+class WordedWarning(Record):
     """A warning in words."""
 
     kind: FindingKind

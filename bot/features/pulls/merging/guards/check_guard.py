@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Sequence
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Duration, Instant, IssueId
 from bot.features.pulls.merging.checks.check_reports import STATES_THAT_MEET_RULES, PullChecks
 from bot.features.pulls.merging.guards.pull_facts import MergeFacts, PullFacts

@@ -1,6 +1,6 @@
 """Sums up the judged checks of a pull request for the review page and ``ecos plan``."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.checks.check_reports import PullChecks, fetch_pull_checks

@@ -7,7 +7,7 @@
 from collections.abc import Iterator, Mapping
 from itertools import takewhile
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import IssueId, PinStage
 from bot.features.pulls.merging.guards.check_guard import (
     build_check_note,
@@ -35,8 +35,7 @@ from bot.state.feature_tables.landings import BranchHealth, Landing
 from bot.state.feature_tables.merges import GitHubOnly, MergeCause, MergeNote, MergeStage
 
 
-@dataclass(frozen=True, slots=True)
-class Unread:
+class Unread(Record):
     """The ruling that the next guard needs a ``reading`` of ``pull``."""
 
     pull: IssueId

@@ -4,7 +4,7 @@ import dataclasses
 from enum import Enum, auto
 from functools import cached_property
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import FOREVER, Instant, IssueId, PinStage
 from bot.features.pulls.merging.checks.check_reports import PullChecks
 from bot.features.pulls.merging.remote.base_demands import BaseDemands
@@ -35,8 +35,7 @@ class FactGroup(Enum):
     """The pull request, its siblings and its base once more, since GitHub's call to merge pins only the head."""
 
 
-@dataclass(frozen=True, slots=True)
-class PullState:
+class PullState(Record):
     """How GitHub shows a pull request."""
 
     head: str
@@ -53,16 +52,14 @@ class PullState:
     updated_at: Instant = Instant(0)
 
 
-@dataclass(frozen=True, slots=True)
-class MutualConflict:
+class MutualConflict(Record):
     """A conflict that a pull request will have once the earlier ``pull`` of its request is merged."""
 
     pull: IssueId
     paths: tuple[str, ...]
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class PullFacts:
+class PullFacts(Record, kw_only=True):
     """What is known of one pull request."""
 
     pinned: PinnedPull

@@ -2,7 +2,7 @@
 
 from collections.abc import Collection
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import FOREVER, Instant, IssueId, PinStage
 from bot.features.pulls.merging.checks.check_reports import PullChecks
 from bot.features.pulls.merging.guards.pull_facts import MergeFacts, PullFacts, PullState

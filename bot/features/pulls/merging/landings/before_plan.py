@@ -1,6 +1,6 @@
 """Finds the commits that the base branches had before a plan's merges. Its coroutines raise Outage."""
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, IssueId, ItemState, RepoId
 from bot.features.pulls.merging.landings.landing_inspection import inspect_landing
 from bot.features.pulls.merging.request.candidate import MergeCandidate

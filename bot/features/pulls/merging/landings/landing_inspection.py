@@ -2,7 +2,7 @@
 
 from collections.abc import Collection
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import HOUR, Duration, Instant, IssueId
 from bot.features.pulls.merging.checks.check_reports import fetch_branch_commit_checks, fetch_branch_commit_report
 from bot.features.pulls.merging.checks.due_workflows import fetch_workflows_due_after_merge

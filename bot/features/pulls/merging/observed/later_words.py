@@ -3,7 +3,7 @@
 from datetime import UTC, datetime
 
 from bot.api.comments import has_command, is_by_person
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Duration, Instant, IssueId
 from bot.features.pulls.merging.remote.remote_repository import RemoteRepository, find_remote_repository
 from bot.features.pulls.merging.request.candidate import Halt, MergeCandidate
@@ -23,8 +23,7 @@ MAX_WAIT_FOR_COMMAND = Duration(20 * 60_000)
 """How long a command that ecos has not carried out yet holds up a merge. Its webhook may never come."""
 
 
-@dataclass(frozen=True, slots=True)
-class _Text:
+class _Text(Record):
     """A comment or review, as GitHub lists it."""
 
     thread: IssueId

@@ -5,7 +5,7 @@ All other findings follow from the state, so a reply lists them when it is writt
 
 from collections.abc import Collection, Mapping
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId, Instant, IssueId, ItemState, TextId
 from bot.features.pulls.merging.comments.report import CommentReport
 from bot.features.pulls.merging.observed.later_words import has_unread_command
@@ -37,8 +37,7 @@ OBSERVED_KINDS = (
 """The kinds that are stored. Entries of earlier releases have others too, which the state now gives."""
 
 
-@dataclass(frozen=True, slots=True)
-class CitedComment:
+class CitedComment(Record):
     """The unanswered comment that a finding is about."""
 
     id: CommentId
@@ -48,8 +47,7 @@ class CitedComment:
     """Its words, if they are stored for a reply on GitHub."""
 
 
-@dataclass(frozen=True, slots=True)
-class ObservedFinding:
+class ObservedFinding(Record):
     """A finding about ``item`` as the log keeps it, in fields that are named ``caveats``."""
 
     item: IssueId

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterable, Sequence
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import ChangeReach, IssueId, RepoId
 from bot.features.pulls.merging.testing.testers import describe_test_job, is_registered_for_job
 from bot.orchestrator.jobs.job import Job, TestedCommands

@@ -5,7 +5,7 @@ Its coroutines raise Outage.
 
 from collections.abc import Sequence
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import PinStage
 from bot.features.pulls.merging.outside.announcing import list_pulls_reaching
 from bot.features.pulls.merging.request.candidate import Halt, MergeCandidate

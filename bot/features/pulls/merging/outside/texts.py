@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, Language, RepoId
 from bot.features.pulls.merging.request.dependencies import list_issues_of_pull
 from bot.features.pulls.merging.testing.tested_texts import describe_failures
@@ -19,8 +19,7 @@ TEXTS = MessageTemplates(__file__)
 MAX_NAMED_UNREAD_REPOS = 5
 
 
-@dataclass(frozen=True, slots=True)
-class MissingIssues:
+class MissingIssues(Record):
     """The repositories for which ``ecos split`` can add an issue to ``plan``."""
 
     plan: IssueId

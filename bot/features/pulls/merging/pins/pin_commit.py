@@ -7,7 +7,7 @@ Whatever cannot be read in full counts against the commit.
 from collections.abc import Collection, Sequence
 from functools import partial
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.features.pulls.merging.remote.base_merge import merges_only_base
 from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
 from bot.github.files.git_objects import TreeEntry
@@ -24,8 +24,7 @@ MAX_MANIFEST_BYTES = 10_000_000
 """The greatest size of the changed manifests and lock files, in each of the two commits."""
 
 
-@dataclass(frozen=True, slots=True)
-class _Versions:
+class _Versions(Record):
     """One file or submodule in the parent and in the commit."""
 
     before: TreeEntry | None

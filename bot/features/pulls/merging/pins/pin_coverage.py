@@ -3,7 +3,7 @@
 import re
 from collections.abc import Collection, Iterable
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, PinKind, RepoId
 from bot.features.pulls.merging.remote.remote_repository import RemoteRepository, find_remote_repository
 from bot.features.pulls.merging.request.candidate import Halt

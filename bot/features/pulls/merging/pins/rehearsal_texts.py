@@ -3,7 +3,7 @@
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, Language, RepoId
 from bot.features.pulls.merging.request.arguments import PinSideEffect
 from bot.orchestrator.say.audience import Audience
@@ -28,8 +28,7 @@ def list_pin_repos(pull: IssueId, state: State) -> set[RepoId]:
     return {pull.repo, *libraries} if libraries else set()
 
 
-@dataclass(frozen=True, slots=True)
-class PinReader:
+class PinReader(Record):
     """Whoever reads about pins."""
 
     audience: Audience

@@ -1,6 +1,6 @@
 """Reads from GitHub the facts that the judge asks for. Its coroutines raise Outage."""
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.checks.check_reports import fetch_pull_checks
 from bot.features.pulls.merging.checks.ci_signs import may_get_checks

@@ -3,7 +3,7 @@
 from collections.abc import Collection, Sequence
 from dataclasses import field
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import FOREVER, ChangeReach, Instant, IssueId, ItemState, RepoId
 from bot.features.pulls.merging.comments.report import CommentReport, fetch_comment_report
 from bot.features.pulls.merging.observed.dropped_work import fetch_drop_findings, fetch_dropped_issues
@@ -49,8 +49,7 @@ from bot.state.feature_tables.pull_tests import list_unmoved_pins
 from bot.state.model import State
 
 
-@dataclass(frozen=True, slots=True)
-class MergeListing:
+class MergeListing(Record):
     """The pull requests that a request to merge would take and leave out."""
 
     pulls: dict[IssueId, MergeablePull]

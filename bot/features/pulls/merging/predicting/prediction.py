@@ -1,7 +1,7 @@
 """Has the judge say what a request to merge would do if somebody made it now. All views of a merge show this."""
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from dataclasses import replace
+from copy import replace
 from functools import partial
 
 from bot.basics.vocabulary import ChangeReach, Index, IssueId, RepoId

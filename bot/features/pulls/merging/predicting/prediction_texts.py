@@ -2,7 +2,7 @@
 
 from collections.abc import Collection
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import IssueId, Language
 from bot.features.pulls.merging.guards.check_guard import CHECK_CAUSES
 from bot.features.pulls.merging.request.prediction_data import MergePrediction, OmissionReason
@@ -14,8 +14,7 @@ from bot.state.feature_tables.merges import MergeStage, find_merge_request
 from bot.text.templates import Markdown
 
 
-@dataclass(frozen=True, slots=True)
-class ExplainedSequence:
+class ExplainedSequence(Record):
     """The merge order around an item, in which only what will merge is free."""
 
     sequence: MergeSequence

@@ -3,7 +3,7 @@
 ``mergeable_state`` is not enough: it names no rule, and says only "behind" or "draft" if that is so too.
 """
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.remote.branch_rules import MergeSettings, list_merge_methods, requires_signatures
 from bot.features.pulls.merging.remote.merge_method import MethodOptions, fetch_method_options
@@ -14,8 +14,7 @@ from bot.record.policy import MergeMethod
 from bot.state.model import State
 
 
-@dataclass(frozen=True, slots=True)
-class BaseDemands:
+class BaseDemands(Record):
     """How a pull request stands with the rules of its base. The defaults stop nothing."""
 
     methods: MethodOptions = MethodOptions()

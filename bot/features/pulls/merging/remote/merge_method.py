@@ -1,6 +1,6 @@
 """Decides with which method a pull request is merged. Its coroutines raise Outage."""
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.remote.branch_rules import list_merge_methods, requires_signatures
 from bot.features.pulls.merging.remote.remote_repository import MergeablePull, RemoteRepository
@@ -10,8 +10,7 @@ from bot.state.model import State
 from bot.state.repo_settings import find_chosen_merge_method
 
 
-@dataclass(frozen=True, slots=True)
-class MethodOptions:
+class MethodOptions(Record):
     """The methods that the base of a pull request allows, and what decides among them. Pure."""
 
     allowed: tuple[MergeMethod, ...] = tuple(MergeMethod)

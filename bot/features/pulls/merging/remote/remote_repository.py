@@ -3,10 +3,10 @@
 https://docs.github.com/rest/pulls/pulls#get-a-pull-request
 """
 
-import dataclasses
 from collections.abc import Iterable
+from copy import replace
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import InstallationId, Instant, IssueId, IssueRef, ItemState, Permission, RepoId, RepoName
 from bot.features.pulls.merging.remote.branch_rules import (
     BranchProtection,
@@ -105,8 +105,7 @@ class _Branch(GitHubShape):
         return self.protected and (self.protection is None or self.protection.enabled)
 
 
-@dataclass(frozen=True, slots=True)
-class RemoteRepository:
+class RemoteRepository(Record):
     """A client that reads from one repository on GitHub what a merge depends on."""
 
     send: Send
@@ -116,12 +115,12 @@ class RemoteRepository:
     async def fetch_pull(self, number: int, *, again: bool = False) -> MergeablePull | None:
         call = changes.build_pull_call(self.installation, IssueRef(self.name, number))
         if again:  # Shared reads would answer an equal call from memory.
-            call = dataclasses.replace(call, etag=_UNMATCHED_ETAG)
+            call = replace(call, etag=_UNMATCHED_ETAG)
         return reader.parse_if_present(await self.send(call), MergeablePull, "a pull request")
 
     async def fetch_list[T](self, entries: ListEndpoint[T]) -> list[T] | None:
         """Fetch all pages of a list. Return ``None`` if ecos may not read it."""
-        call = dataclasses.replace(entries.build_call(self.installation, self.name), etag=None)
+        call = replace(entries.build_call(self.installation, self.name), etag=None)
         try:
             return [entry.read for entry in await listing.fetch_all_pages(self.send, call, entries.parse_page)]
         except reader.NotOffered:
@@ -184,7 +183,7 @@ class RemoteRepository:
         """Fetch the newest commit that both have, or "". The answer is small if ``newer`` contains ``older``."""
         call = comparison.build_containment_call(self.installation, self.name, newer, older)
         # A waiting merge asks again and again, and a cached answer costs no quota.
-        return git_objects.read_merge_base(await self.send(dataclasses.replace(call, etag=None)))
+        return git_objects.read_merge_base(await self.send(replace(call, etag=None)))
 
     async def fetch_tree_entries(self, commit: str) -> list[git_objects.TreeEntry] | None:
         """Fetch all files, folders and submodules of ``commit``. Return ``None`` if GitHub does not list them all."""
@@ -199,7 +198,7 @@ class RemoteRepository:
     async def fetch_small_blob(self, blob: str) -> bytes | None:
         """Fetch a content that is asked for again and again, and that the client therefore keeps."""
         call = git_objects.build_blob_call(self.installation, self.name, blob)
-        return git_objects.read_blob(await self.send(dataclasses.replace(call, etag=None)))
+        return git_objects.read_blob(await self.send(replace(call, etag=None)))
 
     async def fetch_folder(self, path: str, ref: str | None, *, is_lasting: bool = False) -> dict[str, str]:
         """Fetch the id of the content of each entry in a folder at ``ref``, by path. A missing folder is empty.
@@ -207,7 +206,7 @@ class RemoteRepository:
         Without ``ref``, the default branch is read. ``is_lasting`` says that ``ref`` is a commit that GitHub knows.
         """
         call = contents.build_contents_call(self.installation, self.name, path, ref)
-        call = dataclasses.replace(call, is_lasting=is_lasting)
+        call = replace(call, is_lasting=is_lasting)
         entries = reader.parse_if_present(await self.send(call), list[_FolderEntry], "a folder")
         return {entry.path: entry.sha for entry in entries or ()}
 
@@ -370,7 +369,7 @@ class RemoteRepository:
     async def fetch_method_limits(self, base: str) -> tuple[MergeSettings, list[BranchRule]]:
         """Fetch the settings and the rules that say with which methods a pull request may be merged into ``base``."""
         # The ETag of a repository does not cover its merge methods, so no cached answer may count.
-        call = dataclasses.replace(reader.build_repository_call(self.installation, self.name), etag=_UNMATCHED_ETAG)
+        call = replace(reader.build_repository_call(self.installation, self.name), etag=_UNMATCHED_ETAG)
         settings = reader.parse_answer(await self.send(call), MergeSettings, "a repository")
         # A branch that only a ruleset covers may not be shown as protected.
         return settings, await self.fetch_rules_if_protected(base) or await self._fetch_ruleset_rules(base)

@@ -5,8 +5,8 @@ GitHub merges such a branch without a word, with each method. Only the activity 
 https://docs.github.com/rest/repos/repos#list-repository-activities
 """
 
-import dataclasses
 from collections.abc import Sequence
+from copy import replace
 from datetime import datetime, timedelta
 
 from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
@@ -69,7 +69,7 @@ async def _fetch_comparison(remote: RemoteRepository, older: str, newer: str) ->
     """Fetch the commits that ``newer`` has and ``older`` lacks, or ``None`` if GitHub does not compare the two."""
     call = build_comparison_call(remote.installation, remote.name, older, newer)
     # A waiting merge asks again and again, and a cached answer costs no quota.
-    outcome = await remote.send(dataclasses.replace(call, etag=None))
+    outcome = await remote.send(replace(call, etag=None))
     return reader.parse_if_present(outcome, CommitComparison, "a diff")
 
 

@@ -3,7 +3,7 @@
 https://docs.github.com/rest/pulls/pulls#merge-a-pull-request
 """
 
-import dataclasses
+from copy import replace
 
 from bot.basics.vocabulary import Duration, Instant
 from bot.features.pulls.merging.request.facts import MergeOutcome
@@ -78,7 +78,7 @@ async def send_merge(task: WriteTask, call: Call) -> WriteResult:
     # A merge without an answer may still take effect, so the next poll waits for that.
     settled_at = response.at + (task.timeouts.quiet_period if response.uncertain else 0)
     retry_at = Instant(max(response.retry_at, settled_at))
-    return postpone_or_give_up(task, dataclasses.replace(response, retry_at=retry_at))
+    return postpone_or_give_up(task, replace(response, retry_at=retry_at))
 
 
 async def _handle_refused_merge(task: WriteTask, call: Call, refusal: PermanentRefusal) -> WriteResult:

@@ -4,7 +4,7 @@ import dataclasses
 from enum import StrEnum
 
 from bot.api.arguments import JsonObject
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.findings.remark import Remark
 from bot.record.merge_tests import MergeTestRegistration
 
@@ -30,8 +30,7 @@ class ShownPull:
     """The ``trial`` of that row, which a client may leave out likewise."""
 
 
-@dataclass(frozen=True, slots=True)
-class NamedRelease:
+class NamedRelease(Record):
     """The version of a library to which a person wants the pins moved."""
 
     library: str
@@ -59,8 +58,7 @@ class MergeStepState(StrEnum):
     HELD = "held"
 
 
-@dataclass(frozen=True, slots=True)
-class MergeStepRow:
+class MergeStepRow(Record):
     """One step of a merge. ``label`` and ``words`` are its name and state in the reader's language."""
 
     name: MergeStepName
@@ -69,16 +67,14 @@ class MergeStepRow:
     words: str
 
 
-@dataclass(frozen=True, slots=True)
-class PinSideEffect:
+class PinSideEffect(Record):
     """Something that a move of pins does besides moving them, in whole sentences."""
 
     words: str
     is_warning: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class MergedPull:
+class MergedPull(Record):
     """A merged pull request, with the commit that it left on ``branch`` if ecos watched that."""
 
     item: str
@@ -90,8 +86,7 @@ class MergedPull:
     """The sentences that name the pins and files which it has left at a library's old version."""
 
 
-@dataclass(frozen=True, slots=True)
-class OpenEntry:
+class OpenEntry(Record):
     """An open issue of a plan, or without ``item`` an unticked line."""
 
     title: str
@@ -99,8 +94,7 @@ class OpenEntry:
     url: str = ""
 
 
-@dataclass(frozen=True, slots=True)
-class MergeSummary:
+class MergeSummary(Record):
     """What is merged of a plan or pull request, by any request or by hand, and what is left."""
 
     merged: tuple[MergedPull, ...]
@@ -110,8 +104,7 @@ class MergeSummary:
     """Whether it is an open plan without an open pull request, whose merges have harmed no branch."""
 
 
-@dataclass(frozen=True, slots=True)
-class ClosePlan:
+class ClosePlan(Record):
     """Asks to close the merged plan ``item``."""
 
     item: str
@@ -119,8 +112,7 @@ class ClosePlan:
     """How many entries the person was shown as still open."""
 
 
-@dataclass(frozen=True, slots=True)
-class MergeListRow:
+class MergeListRow(Record):
     """One pull request or issue in a ``MergeList``."""
 
     item: str
@@ -177,8 +169,7 @@ MAX_PAUSE_SECONDS = 1_800
 """How long GitHub's rate limits may stretch the reading of hundreds of pull requests."""
 
 
-@dataclass(frozen=True, slots=True)
-class ListMerge:
+class ListMerge(Record):
     """Asks what a merge of the plan or pull request ``item`` would take, and how its last request stands."""
 
     item: str
@@ -199,8 +190,7 @@ class ListMerge:
         return 0 if self.only_request else MAX_PAUSE_SECONDS
 
 
-@dataclass(frozen=True, slots=True)
-class MergeList:
+class MergeList(Record):
     """What a merge of ``item`` would take and leave out, and how its last request stands."""
 
     item: str
@@ -230,8 +220,7 @@ class MergeList:
     """Whether GitHub was not asked for this list."""
 
 
-@dataclass(frozen=True, slots=True)
-class RequestMerge:
+class RequestMerge(Record):
     """Asks to merge ``pulls`` of the plan or pull request ``item``, or with ``cancel`` to cancel its merge."""
 
     item: str
@@ -255,16 +244,14 @@ class RequestMerge:
         return 0 if self.cancel else MAX_PAUSE_SECONDS
 
 
-@dataclass(frozen=True, slots=True)
-class JudgeChecks:
+class JudgeChecks(Record):
     """Asks how the checks of ``pulls`` stand on GitHub now, and what a merge of ``item`` would do."""
 
     pulls: tuple[str, ...]
     item: str = ""
 
 
-@dataclass(frozen=True, slots=True)
-class FailedCheckRow:
+class FailedCheckRow(Record):
     """A check that ended and did not pass."""
 
     name: str
@@ -274,8 +261,7 @@ class FailedCheckRow:
     """If it never started, GitHub's reason, which may be empty."""
 
 
-@dataclass(frozen=True, slots=True)
-class CheckSummary:
+class CheckSummary(Record):
     """How the checks of a pull request stand. They allow its merge if it has nothing but passed ones."""
 
     passed: int = 0
@@ -297,8 +283,7 @@ class CheckSummary:
     """The checks of earlier pull requests that are not awaited, since the workflows do not run them for this one."""
 
 
-@dataclass(frozen=True, slots=True)
-class JudgedChecks:
+class JudgedChecks(Record):
     """The answer to ``JudgeChecks``."""
 
     summaries: tuple[CheckSummary | None, ...]

@@ -2,14 +2,13 @@
 
 from collections.abc import Iterable
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeRequest, MergeStage, PinnedPull
 
 
-@dataclass(frozen=True, slots=True)
-class Halt:
+class Halt(Record):
     """The answer that a pull request is not merged now. It waits in the stage ``WAITING``, and stops in any other."""
 
     stage: MergeStage
@@ -26,43 +25,37 @@ WAIT_FOR_GITHUB = Halt(MergeStage.WAITING, MergeNote(MergeCause.BRANCH_UNREAD, a
 """The wait for GitHub to say whether a pull request can be merged. It mostly takes a moment, but nothing bounds it."""
 
 
-@dataclass(frozen=True, slots=True)
-class Merged:
+class Merged(Record):
     """The answer that the pull request is merged already, which left ``commit`` on its base."""
 
     commit: str
 
 
-@dataclass(frozen=True, slots=True)
-class MarkReady:
+class MarkReady(Record):
     """The step that marks a draft as ready for review."""
 
 
-@dataclass(frozen=True, slots=True)
-class ReadyToMerge:
+class ReadyToMerge(Record):
     """The step that merges the pull request, while ``base_commit`` is the newest commit of its base."""
 
     base_commit: str
 
 
-@dataclass(frozen=True, slots=True)
-class AnnouncedCommit:
+class AnnouncedCommit(Record):
     """The step that lets a request cover a new head, which only moves the announced pins or merges the base."""
 
     commit: str
     merges_base: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class UpdateBranch:
+class UpdateBranch(Record):
     """The step that has GitHub merge the base into a branch that must be up to date."""
 
 
 NextMove = Halt | Merged | MarkReady | ReadyToMerge | AnnouncedCommit | UpdateBranch
 
 
-@dataclass(frozen=True, slots=True)
-class MergeCandidate:
+class MergeCandidate(Record):
     """One pull request of a request to merge, with all that is needed to judge it."""
 
     request: MergeRequest

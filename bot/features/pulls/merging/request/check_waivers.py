@@ -2,7 +2,7 @@
 
 from collections.abc import Collection, Iterable
 
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import IssueId, ItemState
 from bot.features.pulls.merging.request.pin_choice import list_unforced_waits
 from bot.orchestrator.say.audience import Audience
@@ -12,8 +12,7 @@ from bot.state.model import State
 from bot.state.views import get_issue_ref
 
 
-@dataclass(frozen=True, slots=True)
-class Waivers:
+class Waivers(Record):
     """What a request does without."""
 
     of_all: bool = False

@@ -4,7 +4,7 @@ The judge says what a new request would do. A stop whose cause a prediction cann
 a library's user, holds until a push.
 """
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.request.prediction_data import MergePrediction, OmissionReason
 from bot.state.feature_tables.merges import (

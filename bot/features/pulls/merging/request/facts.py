@@ -1,6 +1,6 @@
 """The log entries about requests to merge, and how they change the state."""
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import DAY, Duration, Index, Instant, IssueId
 from bot.features.pulls.merging.request.landing_facts import store_landing
 from bot.record.detail import FeatureDetail

@@ -4,7 +4,7 @@ import re
 from collections.abc import Sequence
 
 from bot.basics.errors import UserMistake
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import PinKind
 from bot.config.values import quote_for_error
 from bot.features.pulls.merging.request.arguments import NamedRelease

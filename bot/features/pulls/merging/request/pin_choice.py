@@ -5,7 +5,7 @@ person. Pure.
 from collections.abc import Iterable, Sequence
 from hashlib import sha256
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, PinKind, PinStage
 from bot.record.pins import PinFate, TriedPin
 from bot.state.feature_tables.merges import MergeStage, PinnedPull

@@ -2,9 +2,10 @@
 
 from collections.abc import Iterable
 from enum import StrEnum
-from types import MappingProxyType
 
-from bot.basics.frozen import dataclass, replace
+from msgspec import field
+
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import ChangeReach, IssueId
 from bot.state.feature_tables.merges import (
     MergeCause,
@@ -27,8 +28,7 @@ class OmissionReason(StrEnum):
     """Unused. It is in the published format of the log."""
 
 
-@dataclass(frozen=True, slots=True)
-class LeftOut:
+class LeftOut(Record):
     """A pull request of a plan that a request to merge leaves out, with the reason."""
 
     pull: IssueId
@@ -48,8 +48,7 @@ class LeftOut:
         return self.why is OmissionReason.OUTSIDER or self.inferred_issue is not None
 
 
-@dataclass(frozen=True, slots=True)
-class HaltedPull:
+class HaltedPull(Record):
     """A pull request whose merge will wait, or stop in another ``stage``."""
 
     pull: IssueId
@@ -67,16 +66,13 @@ class HaltedPull:
         return (self.pull, self.stage, note) == (pinned.pull, pinned.stage, pinned.note)
 
 
-@dataclass(frozen=True, slots=True)
-class MergePrediction:
+class MergePrediction(Record):
     """What a request to merge would do if somebody made it now."""
-
-    STORED_NAMES = MappingProxyType({"halted": "held"})
 
     listed: tuple[IssueId, ...]
     """The pull requests that the request would have, in order."""
     left_out: tuple[LeftOut, ...]
-    halted: tuple[HaltedPull, ...]
+    halted: tuple[HaltedPull, ...] = field(name="held")
     """Those of them that would wait or stop. For a single pull request, also those around it."""
     asked_github: bool = False
     reaches: tuple[tuple[IssueId, ChangeReach], ...] = ()

@@ -2,7 +2,7 @@
 
 from collections.abc import Collection, Iterable, Mapping
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import FOREVER, Instant, IssueId, Permission
 from bot.features.pulls.merging.request.dependencies import list_merge_obstacles, list_visible_dependencies
 from bot.features.pulls.merging.request.prediction_data import LeftOut, OmissionReason
@@ -17,8 +17,7 @@ MAX_UNPACED_PULLS = 30
 """The list of so many pull requests fits into a minute beside polling, so nobody needs to wait for it."""
 
 
-@dataclass(frozen=True, slots=True)
-class MergeSelection:
+class MergeSelection(Record):
     """The pull requests that a merge takes, in order, and those that it leaves out."""
 
     taken: tuple[IssueId, ...]

@@ -6,7 +6,7 @@ Its coroutines raise Outage.
 from collections.abc import Iterator, Sequence
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import HOUR, IssueId, RepoId
 from bot.features.pulls.merging.landings.before_plan import fetch_commits_before_plan
 from bot.features.pulls.merging.pins.pin_coverage import judge_new_rehearsal

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.request.selection import is_by_outsider
 from bot.orchestrator.jobs.job import Job, Taker

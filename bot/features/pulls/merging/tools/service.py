@@ -6,7 +6,7 @@ The terminal and the dashboard share this module. Its coroutines raise Outage.
 import asyncio
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
-from dataclasses import replace
+from copy import replace
 from functools import partial
 
 from bot.api.caller import Caller

@@ -1,7 +1,7 @@
 """Polls the base branch after each merge, until its checks have ended, and while they are red."""
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import FOREVER, Index, Instant, IssueId, ItemState
 from bot.features.pulls.merging.landings.landing_inspection import inspect_landing
 from bot.features.pulls.merging.predicting.reading_ahead import read_ahead_for_landing
@@ -21,8 +21,7 @@ from bot.state.feature_tables.pull_tests import PULL_TESTS
 from bot.state.model import State
 
 
-@dataclass(frozen=True, slots=True)
-class _NextPoll:
+class _NextPoll(Record):
     """When a branch is read again: at the time ``at``, or as soon as its ``news`` differ."""
 
     at: Instant

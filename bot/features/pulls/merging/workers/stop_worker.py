@@ -3,7 +3,7 @@
 from contextlib import suppress
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import FOREVER, Duration, Instant, IssueId
 from bot.features.pulls.merging.predicting.listing import fetch_merge_listing
 from bot.features.pulls.merging.predicting.prediction import fetch_prediction
@@ -30,8 +30,7 @@ PULLS_PER_PAUSE = 5
 """A request gets one more pause for each so many pull requests, since each of them costs calls to GitHub."""
 
 
-@dataclass(frozen=True, slots=True)
-class _NextPoll:
+class _NextPoll(Record):
     """When the stops of a request are judged again. The pauses grow for as long as its ``news`` stay the same."""
 
     at: Instant

@@ -1,7 +1,7 @@
 """Polls the pull requests of each request to merge, until one of them can be merged or is stopped."""
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId, RepoId
 from bot.features.pulls.merging.guards.check_guard import CHECKS_GRACE_PERIOD, MAX_WAIT_FOR_SKIPPED_CHECK
 from bot.features.pulls.merging.guards.outages import (

@@ -4,13 +4,12 @@ Each attempt first judges the pull request anew. So an attempt after a lost answ
 nothing.
 """
 
-import dataclasses
 from collections.abc import Awaitable, Callable
+from copy import replace
 from functools import partial
 from itertools import pairwise
 
 from bot.basics.errors import Outage
-from bot.basics.frozen import replace
 from bot.basics.vocabulary import Duration, Index, Instant, IssueId
 from bot.features.pulls.merging.guards.outages import find_culprit, judge_lasting_failure, select_called_repos
 from bot.features.pulls.merging.guards.stored_facts import collect_pull_facts, collect_stored_facts
@@ -101,7 +100,7 @@ def _attach_candidate(task: WriteTask, action: MergePull, audience: Audience) ->
     request = MERGE_REQUESTS.of(state)[action.asked]
     now = audience.now or state.recorded_at
     unrestricted_audience = Audience(state, audience.words, audience.pages, None, now)
-    return dataclasses.replace(task, plan=MergeCandidate(request, pinned, unrestricted_audience, now))
+    return replace(task, plan=MergeCandidate(request, pinned, unrestricted_audience, now))
 
 
 async def _perform_merge_step(task: WriteTask) -> WriteResult:
@@ -172,7 +171,7 @@ async def _judge_again(candidate: MergeCandidate, reads: SharedReads) -> NextMov
     """Repeat the watcher's judgement with new facts. Raises Outage."""
     pull = candidate.pinned.pull
     merge = collect_stored_facts(candidate.request, candidate.audience, candidate.now)
-    merge = dataclasses.replace(merge, was_just_judged=True)
+    merge = replace(merge, was_just_judged=True)
     if pull not in merge.pulls:  # It was cancelled, but an earlier try may have merged it.
         merge.pulls[pull] = collect_pull_facts(candidate)
     return await FactReader(merge, candidate.audience, reads).fetch_next_move(pull)

@@ -4,7 +4,7 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import PinKind, RepoId
 from bot.state.feature_tables.uses import Use
 from bot.toolchains.go.workspace import is_module_of
@@ -19,8 +19,7 @@ _MAX_NAME_BYTES = 250
 _REF_PATTERN = re.compile(r"[\w./+@^~:-]{1,100}", re.ASCII)
 
 
-@dataclass(frozen=True, slots=True, order=True)
-class Candidate:
+class Candidate(Record, order=True):
     """A repository, with the names by which a manifest can ask for it."""
 
     repo: RepoId

@@ -1,11 +1,11 @@
 """Brings the table of uses up to date. The state says what is outdated, so a restart repeats no request."""
 
 from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
-from dataclasses import replace
+from copy import replace
 from functools import partial
 from hashlib import sha256
 
-from bot.basics.frozen import dataclass
+from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, PinKind, RepoId
 from bot.features.upkeep.plan_finder.facts import FILE_LISTS, ListGapReason
 from bot.features.upkeep.plan_finder.uses.facts import ManifestsRead
@@ -24,8 +24,7 @@ Step = tuple[RepoId, Callable[[], Awaitable[None]]]
 """A repository, and the work for it. That may raise Outage, and the other steps can go on."""
 
 
-@dataclass(frozen=True, slots=True)
-class RepositoryTraits:
+class RepositoryTraits(Record):
     """What GitHub's list says of a repository, and the state does not."""
 
     default_branch: str

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import CommentId, Instant, IssueId
 from bot.features.agents.claims.holds import answers
 from bot.record.clients import AgentAttemptEnding

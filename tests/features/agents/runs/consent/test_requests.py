@@ -1,6 +1,6 @@
 """A runner acts only on the word of people whom its user has named. Any other word waits until one allows it."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

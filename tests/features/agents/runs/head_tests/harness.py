@@ -1,6 +1,6 @@
 """A person's pull request, and a runner whose results the test chooses."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.github.writes.check_run import TESTS_CHECK_NAME
 from bot.lab.sandbox import acts

@@ -1,7 +1,7 @@
 """Which heads get a test, what GitHub shows of it, and what a merge makes of it."""
 
 import json
-from dataclasses import replace
+from copy import replace
 
 import pytest
 

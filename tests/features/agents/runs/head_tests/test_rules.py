@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.features.agents.runs.head_tests.check import render_tests_check
 from bot.features.agents.runs.head_tests.requests import QUIET_TIME, is_push_to_test
 from bot.features.agents.runs.head_tests.result import HeadOutcome, cut_before_path, judge_head

@@ -1,6 +1,6 @@
 """Plays the calls with which runners take jobs and report on them."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.jobs.job import Job

@@ -1,7 +1,7 @@
 """Who gets a job from the bot, whose reports count, and what is charged."""
 
 import pkgutil
-from dataclasses import replace
+from copy import replace
 from importlib import import_module
 from inspect import iscoroutinefunction
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.bookings.decisions import decide_booking_call
 from bot.features.agents.runs.bookings.facts import JobUseCalled

@@ -1,6 +1,6 @@
 """What the jobs that a merge waits for are told, and which of their results are stored."""
 
-from dataclasses import replace
+from copy import replace
 
 import pytest
 from msgspec import structs

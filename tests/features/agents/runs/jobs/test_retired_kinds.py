@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.features.agents.runs import retired_kinds
 from bot.state.feature_tables.accounts import get_profile_account
 from bot.state.feature_tables.bookings import Booking, Charge, JobBooking, Usage

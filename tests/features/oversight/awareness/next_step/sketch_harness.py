@@ -1,6 +1,7 @@
 """A plan that is drawn without a bot. The real judge says what stops it, and each step has a plain effect on it."""
 
-from dataclasses import dataclass, replace
+from copy import replace
+from dataclasses import dataclass
 from itertools import takewhile
 
 from bot.basics.vocabulary import IssueId, ItemKind, ItemState

@@ -1,6 +1,6 @@
 """Sets up the work that a story is about. Each function returns the world, and the plan or pull request to follow."""
 
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import Permission
 from bot.lab.sandbox import acts

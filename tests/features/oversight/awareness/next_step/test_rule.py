@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.turn import Mover, Turn, TurnCause
 from bot.features.oversight.awareness.next_step.rule import PullStanding, StepFacts, choose_next_step

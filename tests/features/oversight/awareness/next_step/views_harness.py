@@ -4,7 +4,7 @@ A kind of step that a view shows in words of its own is named here. Any other mu
 """
 
 import re
-from dataclasses import replace
+from copy import replace
 from html import unescape
 
 from bot.features.agents.runs.turn import Mover, TurnCause

@@ -1,6 +1,6 @@
 """Plays all that moves beside ecos and its user: a runner with its agent, and CI."""
 
-from dataclasses import replace
+from copy import replace
 from enum import Enum, auto
 from itertools import count
 

@@ -5,7 +5,7 @@ Both sides share a virtual clock that advances only when the clients sleep.
 
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
-from dataclasses import replace
+from copy import replace
 
 from bot.basics.vocabulary import Instant
 from bot.config.research import build_sandbox_research_settings

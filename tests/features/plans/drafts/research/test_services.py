@@ -2,7 +2,7 @@
 
 import re
 import socket
-from dataclasses import replace
+from copy import replace
 from itertools import chain, repeat
 
 import pytest

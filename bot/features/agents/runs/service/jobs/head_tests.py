@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.consent.facts import ConsentCalled
 from bot.features.agents.runs.head_tests.arguments import AskForHeadTest

@@ -8,7 +8,7 @@ from bot.api.bugs import convert_bugs
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.basics.errors import OperationFailed, Outage, UserMistake
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.features.agents.runs.bookings.facts import JobUseCalled
 from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.runs.bookings.metering import is_worth_logging

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.basics.errors import UserMistake
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, IssueId, RepoId
 from bot.features.agents.runs.jobs.moving_merges import list_moving_pulls
 from bot.features.agents.runs.merge_test_facts import MergeTestCalled

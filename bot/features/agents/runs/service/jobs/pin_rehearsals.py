@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from bot.api.caller import Caller
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.bookings.limits import has_running_attempt
 from bot.features.agents.runs.plan_review.completion import is_about_to_change

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import Duration, Instant, IssueId, PinStage, RepoId
 from bot.features.agents.runs.jobs.moving_merges import list_moving_pulls
 from bot.features.agents.runs.pin_facts import PinsCalled

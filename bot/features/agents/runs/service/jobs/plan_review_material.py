@@ -2,7 +2,7 @@
 
 from bot.api.caller import Caller
 from bot.basics.errors import Outage
-from bot.basics.frozen import dataclass, replace
+from bot.basics.record import Record, replace
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.features.agents.proposals.passages.whole_plan import get_plan_version, read_plan_version
 from bot.features.agents.runs.service.issue_text import is_text_trusted
@@ -23,8 +23,7 @@ from bot.work.plan import find_contained_work
 from bot.work.status import WorkModel
 
 
-@dataclass(frozen=True, slots=True)
-class PlanText:
+class PlanText(Record):
     title: str
     text: str
 

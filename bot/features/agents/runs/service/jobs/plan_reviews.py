@@ -4,7 +4,7 @@ import json
 from collections.abc import Iterator
 
 from bot.api.caller import Caller
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, ItemState
 from bot.features.agents.proposals.facts import SPLITS
 from bot.features.agents.runs.bookings.limits import build_budget

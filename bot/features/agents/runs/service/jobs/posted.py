@@ -3,7 +3,7 @@
 from typing import Any
 
 from bot.api.caller import Caller
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.features.agents.runs.bookings.facts import JobStartCalled
 from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.runs.service.jobs.kind import JobKind

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from bot.api.caller import Caller
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, ItemState
 from bot.features.agents.runs.drops.facts import RevertCalled
 from bot.features.agents.runs.service.commit_results import build_commit_result

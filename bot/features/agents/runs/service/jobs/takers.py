@@ -2,11 +2,10 @@
 
 from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import replace
+from copy import replace
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
-from bot.basics import frozen
 from bot.basics.errors import Outage, UserMistake
 from bot.features.agents.runs.merge_test_facts import MergeTestRegistrationCalled
 from bot.features.agents.runs.service.agent_callers import build_agent_caller, validate_profile_name
@@ -38,7 +37,7 @@ async def add_writers(caller: Caller, taker: Taker, jobs: Sequence[Job]) -> Take
         return taker
     requests = (request for job in jobs for request in job.requests)
     with suppress(Outage):
-        return frozen.replace(taker, writers=await fetch_writers(caller, taker.people, requests))
+        return replace(taker, writers=await fetch_writers(caller, taker.people, requests))
     return taker
 
 

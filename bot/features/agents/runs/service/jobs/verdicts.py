@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from functools import cache
 
 from bot.api.caller import Caller
-from bot.basics.frozen import replace
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, Language
 from bot.features.agents.runs.bookings.limits import has_running_attempt
 from bot.features.agents.runs.service.jobs.kind import JobKind, build_view
