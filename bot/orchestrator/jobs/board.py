@@ -78,6 +78,8 @@ class JobBoard:
         """The functions that list the jobs which follow from the state, in the order in which they are done."""
         self.on_change: Callable[[], None] = lambda: None
         """Wakes the worker that calls :meth:`check`."""
+        self.on_lease_lost: Callable[[], None] = lambda: None
+        """Wakes the worker that has the agent of a lost lease charged."""
         self.on_connect: Callable[[], None] = lambda: None
         """Is called when the first runner connects."""
         self.wake_runner: Callable[[], None] | None = None
@@ -245,7 +247,7 @@ class JobBoard:
             posted.lost_runners += 1
             if posted.lost_runners > MAX_LOST_RUNNERS:
                 posted.end(CrewFault.AGENT_STOPPED)
-        self.on_change()
+        self.on_lease_lost()
 
     def check(self) -> None:
         """Count one more check, and give up the runners, leases and posted jobs that have been silent for too many."""

@@ -22,7 +22,7 @@ from bot.features.agents.runs.plan_review import facts as plan_review_facts
 from bot.features.agents.runs.plan_review import rules as plan_review_rules
 from bot.features.agents.runs.push_watcher import PushWatcher
 from bot.features.agents.runs.turns.request_watcher import RequestWatcher
-from bot.features.agents.runs.watcher import LostAttemptWatcher
+from bot.features.agents.runs.watcher import LostLeaseWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS
 from bot.state.feature_tables.attempts import AGENT_RUNS
@@ -102,5 +102,5 @@ AGENT_RUNS_FEATURE = Feature(
         booking_decisions.NEEDS,
         plan_review_rules.NEEDS,
     ),
-    workers=(LostAttemptWatcher, JobWatcher, PushWatcher, RequestWatcher),
+    workers=(LostLeaseWatcher, JobWatcher, PushWatcher, RequestWatcher),
 )

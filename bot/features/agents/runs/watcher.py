@@ -1,21 +1,26 @@
-"""Ends the attempts whose runner has disappeared, and charges their time and cost."""
+"""Ends the attempts and jobs whose runner has disappeared, so that their agents are charged."""
 
 from bot.basics.record import replace
 from bot.basics.vocabulary import Instant
 from bot.features.agents.claims.expiry import MIN_SCAN_INTERVAL, STARTUP_GRACE_PERIOD
 from bot.features.agents.claims.pull_lookup import fetch_pull_from_github
+from bot.features.agents.runs.bookings.facts import JobUseCalled
 from bot.features.agents.runs.bookings.metering import estimate_lost_time
 from bot.features.agents.runs.branches import get_head_branch_name, is_runner_branch
 from bot.features.agents.runs.facts import EndCalled
+from bot.features.agents.runs.plan_review.facts import PLAN_REVIEW_KIND
 from bot.features.agents.runs.push_rules import has_announced_push
 from bot.features.agents.runs.rules import find_booking_claim
+from bot.orchestrator.jobs.board import CHECK_INTERVAL, JobBoard, Lease
+from bot.orchestrator.jobs.job import Job, Taker
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.clients import AgentAttemptEnding
 from bot.record.payload import Received
-from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS
-from bot.state.feature_tables.bookings import AttemptBooking
+from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS, find_job_booking, list_job_bookings
+from bot.state.feature_tables.bookings import AttemptBooking, JobBooking
 from bot.state.feature_tables.claims import find_closing_pull
 from bot.state.model import State
+from bot.state.views import get_issue_ref
 
 _CAUSE_PREFIX = "attempt:"
 
@@ -26,19 +31,71 @@ def build_vanished_end_call(profile: str, booking: AttemptBooking, now: Instant)
     return EndCalled(booking.item, profile, booking.token, AgentAttemptEnding.VANISHED, time)
 
 
+def restore_leases(board: JobBoard, state: State) -> None:
+    """Give a lease to each booking that an earlier leader has made.
+
+    The review of a plan goes on. Any other agent worked for a posted job, which has ended with that leader.
+    """
+    board.enter_term(state.term)
+    for booking in list_job_bookings(state):
+        token = booking.use.name
+        if token in board.leases:
+            continue
+        plan = booking.reviewed_plan
+        agent = booking.taker or booking.use.profile
+        taker = Taker(agent=agent, runner="", profile=agent, kinds=frozenset(), works=frozenset())
+        if plan is not None and plan in state.items:
+            job = Job(kind=PLAN_REVIEW_KIND, subject=str(get_issue_ref(state, plan)), item=plan, owners=(agent,))
+            board.add_lease(Lease(token, job, taker))
+        else:
+            board.add_lease(Lease(token, Job(kind="", subject=token), taker, is_lost=True))
+
+
+def build_lost_job_call(job: JobBooking, now: Instant) -> JobUseCalled:
+    """Return the call that ends a job on behalf of a runner that has disappeared."""
+    use = job.use
+    return JobUseCalled(use.profile, use.name, estimate_lost_time(use, now), use.cost, has_ended=True, is_lost=True)
+
+
 def _select_state_while_attempts_run(state: State) -> State | None:
     """Return the state while any attempt is running, and None otherwise, so that an idle watcher is not woken."""
     return state if any(account.running for account in PROFILE_ACCOUNTS.of(state).values()) else None
 
 
-class LostAttemptWatcher(FeatureWorker):
-    """The background worker that ends attempts whose runner has disappeared.
+class LostLeaseWatcher(FeatureWorker):
+    """The background worker that ends the attempts and jobs whose runner has disappeared.
 
-    While an attempt has a claim that can expire, that expiry shows when its runner is gone. Without such a
-    claim, the time of the attempt's last heartbeat shows it.
+    For a job, the board shows that. For an attempt, the expiry of its claim does, or else the time of its last
+    heartbeat. The review of an attempt ends with that attempt.
     """
 
     async def run(self) -> None:
+        # The end of an attempt may wait out a rate limit of GitHub, which must not hold up the jobs.
+        await self._context.scheduler.run_concurrently([self._end_lost_attempts(), self._end_lost_jobs()])
+
+    async def _end_lost_jobs(self) -> None:
+        context = self._context
+        board = context.job_board
+        change_signal = context.watch_state(PROFILE_ACCOUNTS.of)
+        board.on_lease_lost = change_signal.set
+        while True:
+            restore_leases(board, context.state)
+            lost_leases = [lease for lease in board.leases.values() if lease.is_lost]
+            for lease in lost_leases:
+                await self._end_lost_job(lease)
+            # A person may drop a parked end, which changes no account.
+            await change_signal.wait(Instant(context.now + CHECK_INTERVAL) if lost_leases else None)
+
+    async def _end_lost_job(self, lease: Lease) -> None:
+        """Remove ``lease`` once its agent is charged, so that the next one gets what is really left."""
+        context = self._context
+        cause = f"job:{lease.token}"
+        if (job := find_job_booking(lease.token, context.state)) is None:
+            context.job_board.remove_lease(lease)
+        elif cause not in context.state.waiting_causes:
+            await context.propose(Received(build_lost_job_call(job, context.now)), cause)
+
+    async def _end_lost_attempts(self) -> None:
         context = self._context
         change_signal = context.watch_state(_select_state_while_attempts_run)
         context.watch_state(lambda _: context.active_since, change_signal)

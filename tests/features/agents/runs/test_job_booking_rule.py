@@ -7,7 +7,7 @@ from bot.features.agents.runs.bookings.decisions import MAX_READING_TIME, decide
 from bot.features.agents.runs.bookings.facts import JobStartCalled, JobUseCalled
 from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.runs.bookings.metering import LOG_INTERVAL, is_worth_logging
-from bot.features.agents.runs.jobs.watcher import build_lost_job_call
+from bot.features.agents.runs.watcher import build_lost_job_call
 from bot.record.clients import AgentAttemptEnding as Ending
 from bot.state.feature_tables.accounts import ProfilePause, get_profile_account
 from bot.state.feature_tables.attempts import Run

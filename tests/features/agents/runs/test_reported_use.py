@@ -14,7 +14,7 @@ from bot.features.agents.runs.service.units import (
     convert_limits_to_settings,
     convert_settings_to_limits,
 )
-from bot.features.agents.runs.watcher import STARTUP_GRACE_PERIOD, LostAttemptWatcher, build_vanished_end_call
+from bot.features.agents.runs.watcher import STARTUP_GRACE_PERIOD, LostLeaseWatcher, build_vanished_end_call
 from bot.github.port import GitHubAnswer
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api.reviews import ReportReview
@@ -132,7 +132,7 @@ def test_silent_attempt_is_lost_after_its_time_and_ecos_own_start_unless_its_cla
 ):
     claim = Claim(SLOT, TOKEN, LASTING, NOW, stage)
     state = add_rows(build_running_state(), (CLAIMS, ISSUE, claim))
-    watcher = LostAttemptWatcher(SimpleNamespace(state=state, inbounds={}, active_since=active_since), None)
+    watcher = LostLeaseWatcher(SimpleNamespace(state=state, inbounds={}, active_since=active_since), None)
     assert [deadline for deadline, *_ in watcher._list_deadlines()] == deadlines
 
 
@@ -160,5 +160,5 @@ async def test_lost_attempt_has_succeeded_only_if_the_closing_pull_request_is_fr
         return GitHubAnswer(200, body=shown)
 
     state = add_link(build_running_state(), PULL, Relation.CLOSES, ISSUE)
-    watcher = LostAttemptWatcher(SimpleNamespace(state=state, now=NOW, send=send), None)
+    watcher = LostLeaseWatcher(SimpleNamespace(state=state, now=NOW, send=send), None)
     assert (await watcher._build_end_call(PROFILE, book())).ending == ending

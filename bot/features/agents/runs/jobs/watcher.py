@@ -1,55 +1,23 @@
-"""Takes the leases from runners that have disappeared, and logs which jobs no runner takes."""
+"""Checks the board of jobs regularly, and logs which jobs no runner takes."""
 
 from collections import deque
 
 from bot.basics.vocabulary import Duration, Instant, IssueId
-from bot.features.agents.runs.bookings.facts import JobUseCalled
-from bot.features.agents.runs.bookings.metering import estimate_lost_time
 from bot.features.agents.runs.jobs.waits import RETURN_CHECKS, JobWaitSeen, settle_wait
-from bot.features.agents.runs.plan_review.facts import PLAN_REVIEW_KIND
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.jobs.board import CHECK_INTERVAL, JobBoard, Lease
-from bot.orchestrator.jobs.job import Job, JobView, Readiness, Taker
+from bot.orchestrator.jobs.board import CHECK_INTERVAL
+from bot.orchestrator.jobs.job import JobView, Readiness
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
-from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS, find_job_booking, list_job_bookings
-from bot.state.feature_tables.bookings import JobBooking
 from bot.state.feature_tables.drops import DROPS
 from bot.state.feature_tables.job_waits import JOB_WAITS, JobWait
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.state.feature_tables.pull_tests import PULL_TESTS
 from bot.state.model import State
-from bot.state.views import get_issue_ref
 
 TIME_FOR_RUNNERS = Duration(30_000)
 """The time that a new leader leaves to the runners to connect."""
-
-
-def restore_leases(board: JobBoard, state: State) -> None:
-    """Give a lease to each booking that an earlier leader has made.
-
-    The review of a plan goes on. Any other agent worked for a posted job, which has ended with that leader.
-    """
-    board.enter_term(state.term)
-    for booking in list_job_bookings(state):
-        token = booking.use.name
-        if token in board.leases:
-            continue
-        plan = booking.reviewed_plan
-        agent = booking.taker or booking.use.profile
-        taker = Taker(agent=agent, runner="", profile=agent, kinds=frozenset(), works=frozenset())
-        if plan is not None and plan in state.items:
-            job = Job(kind=PLAN_REVIEW_KIND, subject=str(get_issue_ref(state, plan)), item=plan, owners=(agent,))
-            board.add_lease(Lease(token, job, taker))
-        else:
-            board.add_lease(Lease(token, Job(kind="", subject=token), taker, is_lost=True))
-
-
-def build_lost_job_call(job: JobBooking, now: Instant) -> JobUseCalled:
-    """Return the call that ends a job on behalf of a runner that has disappeared."""
-    use = job.use
-    return JobUseCalled(use.profile, use.name, estimate_lost_time(use, now), use.cost, has_ended=True, is_lost=True)
 
 
 def _select_if_jobs_may_wait(state: State) -> State | None:
@@ -69,19 +37,15 @@ class JobWatcher(FeatureWorker):
     async def run(self) -> None:
         context = self._context
         board = context.job_board
-        change_signal = context.watch_state(PROFILE_ACCOUNTS.of)
-        context.watch_state(_select_if_jobs_may_wait, change_signal)
+        change_signal = context.watch_state(_select_if_jobs_may_wait)
         board.on_change = change_signal.set
         are_waits_settled = _select_if_jobs_may_wait(context.state) is None
         next_check = Instant(context.now + CHECK_INTERVAL)
         while True:
-            restore_leases(board, context.state)
             if context.now >= next_check:
                 board.check()
                 are_waits_settled = await self._log_waits()
                 next_check = Instant(context.now + CHECK_INTERVAL)
-            for lease in [lease for lease in board.leases.values() if lease.is_lost]:
-                await self._end_lost_lease(lease)
             if board.is_idle and are_waits_settled:
                 await change_signal.wait()
                 next_check = Instant(context.now + CHECK_INTERVAL)
@@ -126,12 +90,3 @@ class JobWatcher(FeatureWorker):
                 cause = self._last_causes[pull] = f"job-wait:{pull.repo}/{pull.number}@{context.state.applied_index}"
                 await context.propose(Received(JobWaitSeen(pull, wait)), cause)
         return is_settled
-
-    async def _end_lost_lease(self, lease: Lease) -> None:
-        """Remove ``lease`` once its agent is charged, so that the next one gets what is really left."""
-        context = self._context
-        cause = f"job:{lease.token}"
-        if (booking := find_job_booking(lease.token, context.state)) is None:
-            context.job_board.remove_lease(lease)
-        elif cause not in context.state.waiting_causes:
-            await context.propose(Received(build_lost_job_call(booking, context.now)), cause)

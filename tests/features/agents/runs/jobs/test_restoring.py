@@ -3,7 +3,7 @@
 import pytest
 
 from bot.basics.vocabulary import IssueId
-from bot.features.agents.runs.jobs.watcher import restore_leases
+from bot.features.agents.runs.watcher import restore_leases
 from bot.orchestrator.jobs.board import JobBoard, Lease
 from bot.state.feature_tables.bookings import Booking, JobBooking
 from tests.features.agents.runs.booking_harness import build_account_row

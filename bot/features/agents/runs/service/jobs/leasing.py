@@ -12,7 +12,6 @@ from bot.basics.record import replace
 from bot.features.agents.runs.bookings.facts import JobUseCalled
 from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.runs.bookings.metering import is_worth_logging
-from bot.features.agents.runs.jobs.watcher import restore_leases
 from bot.features.agents.runs.service.jobs.kind import JobKind, build_view
 from bot.features.agents.runs.service.jobs.posted import PostedJobs
 from bot.features.agents.runs.service.jobs.table import JOB_KINDS
@@ -24,6 +23,7 @@ from bot.features.agents.runs.service.jobs.takers import (
 )
 from bot.features.agents.runs.service.runner_calls import RunnerCalls
 from bot.features.agents.runs.service.units import compute_remaining, convert_dollars_to_cost
+from bot.features.agents.runs.watcher import restore_leases
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, Readiness, Taker
