@@ -3,10 +3,8 @@
 import re
 from contextlib import suppress
 from json import detect_encoding
-from pathlib import Path
 
 from bot.config.plain_text import NotTextError, decode_text
-from bot.system.small_files import read_small_file
 
 _BOM = "\ufeff"
 _UTF16_LINE_START = re.compile(rb"(?<=\n)(?:\xff\xfe.\0|[^\0]\0[^\0]\0)")
@@ -37,6 +35,6 @@ def decode_leniently(data: bytes) -> str:
     return data.decode("utf-8-sig", "replace")
 
 
-def read_for_search(path: Path) -> str:
-    """Read another program's settings so that each word in ASCII is found, whatever their encodings. Raises OSError."""
-    return decode_leniently(read_small_file(path)).replace("\0", "")
+def decode_for_search(data: bytes) -> str:
+    """Decode settings so that a search for secrets or denials finds each word in ASCII, whatever the encodings."""
+    return decode_leniently(data).replace("\0", "")

@@ -10,8 +10,9 @@ from contextlib import suppress
 from pathlib import Path
 
 from bot.basics.errors import Misconfigured
-from bot.config.lenient_text import read_for_search
+from bot.config.lenient_text import decode_for_search
 from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.system.small_files import read_small_file
 
 _PROGRAMS = ("kilo", "opencode")
 _OTHER_ACP_PROGRAMS = ("goose", "qwen")
@@ -49,4 +50,4 @@ def _read_settings(prefix: str, environment: Mapping[str, str]) -> Iterator[tupl
                 path = Path(location)
                 for file in path.glob("*.json*") if path.is_dir() else [path]:
                     with suppress(OSError):
-                        yield variable, read_for_search(file)
+                        yield variable, decode_for_search(read_small_file(file))

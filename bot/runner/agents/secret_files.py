@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from contextlib import suppress
 from pathlib import Path
 
-from bot.config.lenient_text import decode_repository_file
+from bot.config.lenient_text import decode_for_search, decode_repository_file
 from bot.config.plain_text import NotTextError, decode_text
 from bot.system.small_files import read_small_file
 from bot.text.file_secrets import extract_secrets_from_file
@@ -31,13 +31,16 @@ def read_secret_file(path: Path, max_bytes: int) -> bytes:
     Raises OSError, and NotTextError if the file is meant as text and cannot be read whole.
     """
     data = read_small_file(path, max_bytes)
-    versions = _secrets_by_file.setdefault(path, {})
-    digest = hashlib.sha256(data).digest()
-    if digest not in versions:
-        names_by_secret = extract_secrets_from_file(_decode_unless_binary(path, data))
-        versions[digest] = SecretScanner(
-            {secret: f"{name or 'a value'} in {path.name}" for secret, name in names_by_secret.items()}
-        )
+    try:
+        _remember_secrets(path, data, decode_text(data))
+    except NotTextError:
+        if _is_meant_as_text(path, data):
+            # An agent may know the values of a refused file from an earlier copy.
+            _remember_secrets(path, data, decode_for_search(data))
+            raise
+        # A database or a key store has no values that a text would quote. But Cyrillic in UTF-16 looks like one.
+        with suppress(NotTextError):
+            _remember_secrets(path, data, decode_repository_file(data))
     return data
 
 
@@ -49,16 +52,14 @@ def recall_secrets(paths: Iterable[Path]) -> SecretScanner:
     return SecretScanner.merge(scanners)
 
 
-def _decode_unless_binary(path: Path, data: bytes) -> str:
-    try:
-        return decode_text(data)
-    except NotTextError:
-        if _is_meant_as_text(path, data):
-            raise
-    # Cyrillic in UTF-16 has the control bytes of a binary file, so a text can get here.
-    with suppress(NotTextError):
-        return decode_repository_file(data)
-    return ""  # A database or a key store has no values that a text would quote.
+def _remember_secrets(path: Path, data: bytes, text: str) -> None:
+    versions = _secrets_by_file.setdefault(path, {})
+    digest = hashlib.sha256(data).digest()
+    if digest not in versions:
+        names_by_secret = extract_secrets_from_file(text)
+        versions[digest] = SecretScanner(
+            {secret: f"{name or 'a value'} in {path.name}" for secret, name in names_by_secret.items()}
+        )
 
 
 def _is_meant_as_text(path: Path, data: bytes) -> bool:

@@ -101,16 +101,20 @@ def test_source_that_cannot_be_used_has_a_problem_and_no_content(tmp_path, make,
         b"PORT=3000\r\n" + ENV.encode("utf-16-le"),
         ENV.encode("utf-16-le"),
         ENV.encode("utf-16-be"),
+        ENV.encode("utf-16") + b"PORT=3000\r\n",
+        "PORT=3000\r\n".encode("utf-16") + ENV.encode(),
     ],
 )
 @pytest.mark.guard
-def test_source_in_utf16_without_a_byte_order_mark_or_with_an_appended_line_is_refused(tmp_path, content):
+def test_source_in_utf16_without_its_mark_or_with_mixed_encodings_is_refused_and_its_key_masked(tmp_path, content):
     (tmp_path / "shop.env").write_bytes(content)
+    profile = load(tmp_path)["claude"]
 
-    (file,) = read(load(tmp_path)["claude"], tmp_path).given
+    (file,) = read(profile, tmp_path).given
 
     assert "save the file as UTF-8" in file.content.problem
     assert not file.content.data
+    assert gather_secrets(profile, {"HOME": str(tmp_path)}, ()).mask(OLD) == "***"
 
 
 @pytest.mark.guard
@@ -138,7 +142,8 @@ def test_source_whose_name_says_nothing_is_given_if_binary_and_refused_if_broken
     (file,) = read(load(tmp_path, "{data: ~/shop}")["claude"], tmp_path).given
 
     assert file.content.data == (b"" if is_refused else content)
-    assert gather_secrets(load(tmp_path, "{data: ~/shop}")["claude"], {"HOME": str(tmp_path)}, ()).find(OLD) == set()
+    secrets = gather_secrets(load(tmp_path, "{data: ~/shop}")["claude"], {"HOME": str(tmp_path)}, ())
+    assert bool(secrets.find(OLD)) == (is_refused and OLD.encode() in content)
 
 
 def test_changed_file_has_another_digest_and_both_its_keys_stay_secret(tmp_path):

@@ -5,9 +5,10 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from bot.config.lenient_text import read_for_search
+from bot.config.lenient_text import decode_for_search
 from bot.runner.agents.fence.layouts import CREDENTIAL_PATTERN
 from bot.runner.agents.fence.mounts import FenceRequest
+from bot.system.small_files import read_small_file
 
 _SOURCE_PATTERN = re.compile(
     r"^[^#;\n]*?([\w@:.-]*(?:index[-_]url|find[-_]links|registry|RegistryServer|GOPROXY|GOPRIVATE|replace-with"
@@ -108,7 +109,7 @@ def iter_source_files(request: FenceRequest) -> Iterator[SourceFile]:
     for installer in _INSTALLERS:
         for path in map(request.locate, installer.paths):
             try:
-                text = read_for_search(Path(path))
+                text = decode_for_search(read_small_file(Path(path)))
             except OSError:  # The installer does without it on the user's terminal too.
                 continue
             if sources := tuple(_SOURCE_PATTERN.findall(text)):

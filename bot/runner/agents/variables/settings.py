@@ -9,9 +9,10 @@ from pathlib import Path
 import yaml
 
 from bot.basics.toml import load_toml
-from bot.config.lenient_text import read_for_search
+from bot.config.lenient_text import decode_for_search
 from bot.runner.agents.fence.layouts import VARIABLES_BY_MOVABLE_FOLDER
 from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.system.small_files import read_small_file
 from bot.text.file_secrets import read_variables
 from bot.text.jsonc import parse_jsonc_object
 
@@ -47,7 +48,7 @@ def read_agent_settings(profile: AgentLaunchProfile, environment: Mapping[str, s
         if parse := _PARSERS_BY_SUFFIX.get(".env" if path.name == ".env" else path.suffix.lower()):
             with suppress(*_PARSE_ERRORS):
                 # No agent starts with a file that is no text, but the keys that it names must still be kept from tests.
-                yield parse(read_for_search(path))
+                yield parse(decode_for_search(read_small_file(path)))
     variables = {**environment, **profile.environment}
     for name in filter(None, map(_VARIABLES_BY_PATH.get, profile.agent_paths.read)):
         with suppress(ValueError):

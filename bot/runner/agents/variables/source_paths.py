@@ -7,9 +7,10 @@ from pathlib import Path
 from urllib.parse import urlsplit
 from urllib.request import url2pathname
 
-from bot.config.lenient_text import read_for_search
+from bot.config.lenient_text import decode_for_search
 from bot.runner.agents.fence.layouts import CREDENTIAL_PATTERN
 from bot.runner.agents.source_variables import is_source_variable, names_settings_file
+from bot.system.small_files import read_small_file
 
 
 def list_source_paths(name: str, shell: Mapping[str, str]) -> list[Path]:
@@ -35,6 +36,6 @@ def list_password_files(shell: Mapping[str, str]) -> list[str]:
 
 def _may_have_credential(path: Path) -> bool:
     try:
-        return bool(CREDENTIAL_PATTERN.search(read_for_search(path)))
+        return bool(CREDENTIAL_PATTERN.search(decode_for_search(read_small_file(path))))
     except OSError:
         return True
