@@ -17,7 +17,7 @@ from benchmarks.harness.size import Size
 from bot.basics.vocabulary import DraftId, Duration, FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
 from bot.crews.brief import Brief, PlanLineKind, TheoryFact, WorkFact
 from bot.crews.pipe import FORCED_ENVIRONMENT
-from bot.crews.port import Job, Step
+from bot.crews.port import CrewRequest, Step
 from bot.crews.settings import UNBOUNDED, CrewSettings, ModelSettings
 from bot.crews.shell import CrewPool
 from bot.record.draft import DraftAuthorKind, DraftPurpose, ModelUsage
@@ -62,7 +62,9 @@ def _plan() -> Brief:
     )
 
 
-JOB = Job(DraftId("0badcafe"), _plan(), (), ModelUsage(calls=24, tokens=200_000, millis=600_000, micros=UNBOUNDED))
+JOB = CrewRequest(
+    DraftId("0badcafe"), _plan(), (), ModelUsage(calls=24, tokens=200_000, millis=600_000, micros=UNBOUNDED)
+)
 
 
 @asynccontextmanager

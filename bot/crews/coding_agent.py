@@ -7,7 +7,7 @@ from typing import Any, cast
 from bot.crews.crew_run import CrewRunFailed, take_due_steps
 from bot.crews.due_steps import build_crew_result, has_steps_left, select_resumable_steps
 from bot.crews.llm.server_quirks import ServerQuirks
-from bot.crews.port import Finished, Job, Step
+from bot.crews.port import CrewRequest, Finished, Step
 from bot.crews.settings import DEFAULT_RUN_BUDGET, ModelSettings
 from bot.crews.split.due_steps import dump_prompt_json
 from bot.crews.split.planner_task import PROMPTS, wrap_in_data_block
@@ -29,23 +29,23 @@ _OPENING = (
 )
 
 
-async def run_coding_agent(job: Job, ask_agent: AskAgent, stepped: Callable[[Step], None]) -> Finished:
-    """Do ``job`` as :meth:`bot.crews.port.Crews.run` does. The profile's limits apply, and no budget for models."""
-    done = list(select_resumable_steps(job.done, job.brief))
+async def run_coding_agent(request: CrewRequest, ask_agent: AskAgent, stepped: Callable[[Step], None]) -> Finished:
+    """Do ``request`` as :meth:`bot.crews.port.Crews.run` does. The profile's limits apply, and no budget for models."""
+    done = list(select_resumable_steps(request.done, request.brief))
 
     def record_step(step: Step) -> None:
         done.append(step)
         stepped(step)
 
-    if has_steps_left(done, job.brief):
-        due_job = replace(job, done=tuple(done), allowance=DEFAULT_RUN_BUDGET)
+    if has_steps_left(done, request.brief):
+        due_request = replace(request, done=tuple(done), allowance=DEFAULT_RUN_BUDGET)
         try:
             await take_due_steps(
-                due_job, _ASSUMED_MODEL, ServerQuirks(), _AgentProcess(ask_agent).exchange, record_step
+                due_request, _ASSUMED_MODEL, ServerQuirks(), _AgentProcess(ask_agent).exchange, record_step
             )
         except CrewRunFailed as error:
-            return build_crew_result(done, job.brief, str(error) or None, error.fault)
-    return build_crew_result(done, job.brief, None, None)
+            return build_crew_result(done, request.brief, str(error) or None, error.fault)
+    return build_crew_result(done, request.brief, None, None)
 
 
 class _AgentProcess:

@@ -10,7 +10,7 @@ from bot.crews.llm.providers import resolve_model_route
 from bot.crews.llm.server_quirks import ServerQuirks
 from bot.crews.matching_steps import run_matching_steps
 from bot.crews.model_client import ModelClient, is_guardrail_failure, summarize_error
-from bot.crews.port import Job, Step
+from bot.crews.port import CrewRequest, Step
 from bot.crews.run_budget import BudgetExhausted, RunBudget
 from bot.crews.settings import ModelSettings
 from bot.crews.split.steps import run_split_steps
@@ -30,33 +30,39 @@ class CrewRunFailed(Exception):
 
 
 async def take_due_steps(
-    job: Job, model: ModelSettings, quirks: ServerQuirks, exchange: Exchange, on_step: Callable[[Step], None]
+    request: CrewRequest,
+    model: ModelSettings,
+    quirks: ServerQuirks,
+    exchange: Exchange,
+    on_step: Callable[[Step], None],
 ) -> None:
-    """Take the steps that are due after ``job.done``, and call ``on_step`` with each. Raises :class:`CrewRunFailed`."""
-    done = list(job.done)
+    """Take the steps due after ``request.done``, and call ``on_step`` with each. Raises :class:`CrewRunFailed`."""
+    done = list(request.done)
 
     def report_step(step: Step) -> None:
         done.append(step)
         on_step(step)
 
     async with run_awake_clock() as clock:
-        client = ModelClient(model, RunBudget(job.allowance, model.price), clock, asyncio.sleep, job.book, quirks)
+        client = ModelClient(
+            model, RunBudget(request.allowance, model.price), clock, asyncio.sleep, request.book, quirks
+        )
         if not resolve_model_route(model).is_openai_compatible:
             client.streaming = StreamingMode.OFF
         runner = TaskRunner(client, exchange)
         try:
-            if job.brief.text:
-                await run_split_steps(job.brief, job.done, runner, report_step, job.ask)
+            if request.brief.text:
+                await run_split_steps(request.brief, request.done, runner, report_step, request.ask)
             else:
-                await run_matching_steps(job.brief, job.done, runner, report_step)
+                await run_matching_steps(request.brief, request.done, runner, report_step)
         except (CrewAIError, BudgetExhausted) as error:
             if client.spent.calls:  # No finished step will report what these calls really cost.
-                await job.book(client.spent)
+                await request.book(client.spent)
             cause = client.failure or error
             fault = _classify_failure(cause, is_model_failure=client.failure is not None)
             if fault is CrewFault.DENIED and model.missing_key_reason:
                 fault = CrewFault.NO_KEY
-            step = find_next_step_name(done, job.brief)
+            step = find_next_step_name(done, request.brief)
             raise CrewRunFailed(fault, f"{step}: {_describe_cause(cause, fault, model)}") from None
 
 

@@ -9,7 +9,7 @@ from itertools import chain, islice
 from bot.basics.vocabulary import FactId, ItemState
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact, is_withheld
 from bot.crews.item_results import Found, PlanItemStatus, counts_as_work
-from bot.crews.port import Finished, Job, Step
+from bot.crews.port import CrewRequest, Finished, Step
 from bot.record.draft import DraftAuthorKind
 from bot.text.headings import HeadingTopic, classify_heading
 from bot.text.tfidf import TermCounts, TfidfIndex, count_terms
@@ -241,8 +241,8 @@ def _has_different_version(line: TheoryFact, work: WorkFact) -> bool:
 class WordMatcher:
     """Implements :class:`bot.crews.port.Crews` without a process or a model, for when no crew is set up."""
 
-    async def run(self, job: Job, stepped: Callable[[Step], None]) -> Finished:
-        return Finished(match_by_similar_words(job.brief), DraftAuthorKind.TEMPLATE)
+    async def run(self, request: CrewRequest, stepped: Callable[[Step], None]) -> Finished:
+        return Finished(match_by_similar_words(request.brief), DraftAuthorKind.TEMPLATE)
 
     async def close(self) -> None:
         pass

@@ -1,6 +1,6 @@
-"""Defines the interface of crews, which take a job, report its steps, and return pairs.
+"""Defines the interface of crews, which take a request, report its steps, and return pairs.
 
-Every job returns pairs: if a crew fails, they are found by comparing words, and the result says why.
+Every request returns pairs: if a crew fails, they are found by comparing words, and the result says why.
 """
 
 from collections.abc import Awaitable, Callable
@@ -25,25 +25,25 @@ class Step:
 
 @dataclass(frozen=True, slots=True)
 class Reservation:
-    """The callbacks with which a job gives up its share of the budget while it waits in a queue, and gets it back."""
+    """The callbacks with which a queued request gives up its share of the budget, and gets it back."""
 
     release: Callable[[], object]
-    """Lets other drafts use the job's allowance while the job waits."""
+    """Lets other drafts use the request's allowance while the request waits."""
     renew: Callable[[], ModelUsage | None]
     """Returns a new allowance, or None if the brief was erased or may not be shown any more."""
 
 
 async def _skip_booking(spent: ModelUsage) -> None:
-    """Do nothing. This is the default of ``Job.book``, for a crew run that no daily budget covers."""
+    """Do nothing. This is the default of ``CrewRequest.book``, for a crew run that no daily budget covers."""
 
 
 async def _answer_null(question: LookupQuestion) -> str:
-    """Return JSON's null. This is the default of ``Job.ask``, for a crew run whose agents have no tools."""
+    """Return JSON's null. This is the default of ``CrewRequest.ask``, for a crew run whose agents have no tools."""
     return "null"
 
 
 @dataclass(frozen=True, slots=True)
-class Job:
+class CrewRequest:
     """The request to a crew to work on one draft."""
 
     draft: DraftId
@@ -53,7 +53,7 @@ class Job:
     allowance: ModelUsage = ModelUsage()
     """What all further steps of this crew run may spend together."""
     automatic: bool = False
-    """Whether the job was started automatically, so that nobody waits for it."""
+    """Whether the request was started automatically, so that nobody waits for it."""
     reservation: Reservation | None = field(default=None, compare=False, repr=False)
     book: Callable[[ModelUsage], Awaitable[None]] = field(default=_skip_booking, compare=False, repr=False)
     """Stores what the run has spent since its last step, plus the most that its next call to the model can cost.
@@ -66,7 +66,7 @@ class Job:
 
 @dataclass(frozen=True, slots=True)
 class Finished:
-    """The result of a crew's job: the pairs or the proposal, and what went wrong if anything did."""
+    """The result of a crew's request: the pairs or the proposal, and what went wrong if anything did."""
 
     pairs: tuple[PlanWorkPair, ...]
     engine: DraftAuthorKind
@@ -89,10 +89,10 @@ class Finished:
 
 
 class Crews(Protocol):
-    """The interface of anything that runs the jobs of crews."""
+    """The interface of anything that runs the requests of crews."""
 
-    async def run(self, job: Job, stepped: Callable[[Step], None]) -> Finished:
-        """Run ``job`` and return its result. ``stepped`` is called with each new step as soon as it is taken, in order.
+    async def run(self, request: CrewRequest, stepped: Callable[[Step], None]) -> Finished:
+        """Run ``request`` and return its result. ``stepped`` gets each new step as soon as it is taken, in order.
 
         Errors of a model, a provider or a crew's process are not raised. If the call is cancelled, the run's
         process is killed.

@@ -128,7 +128,7 @@ class CrewSettings:
     day: ModelUsage = DEFAULT_DAY_BUDGET
     """The limits for the use of the model in all crew runs of a day.
 
-    The caller keeps track of this budget; what is left of it goes into :attr:`bot.crews.port.Job.allowance`.
+    The caller keeps track of this budget; what is left of it goes into :attr:`bot.crews.port.CrewRequest.allowance`.
     """
     deadline: Duration = Duration(180_000)
     """The time limit of one crew run."""

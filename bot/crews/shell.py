@@ -1,4 +1,4 @@
-"""Runs crews: each job has its own process and ends with pairs, whatever happens to that process.
+"""Runs crews: each request has its own process and ends with pairs, whatever happens to that process.
 
 If CrewAI is not installed, breaks, hangs, is killed or sends invalid messages, the pairs are those with similar words,
 and one line says why. The crew's process gets no secret except the model's key, and its answers are checked.
@@ -14,14 +14,14 @@ from bot.crews.crew_run import CrewRunFailed, take_due_steps
 from bot.crews.due_steps import build_crew_result, has_steps_left, select_resumable_steps
 from bot.crews.llm.server_quirks import ServerQuirks
 from bot.crews.pipe import RunEnded, SupervisorConnection, SupervisorGone, SupervisorNotInstalled
-from bot.crews.port import Finished, Job, Step
+from bot.crews.port import CrewRequest, Finished, Step
 from bot.crews.settings import EXTRACTIVE, CrewSettings
 from bot.crews.wire import MalformedLine
 from bot.record.draft import CrewFault, DraftPurpose
 
 
 class CrewPool:
-    """Runs each crew's job in a process of its own, a limited number at a time.
+    """Runs each crew's request in a process of its own, a limited number at a time.
 
     It implements :class:`bot.crews.port.Crews`. Nothing is started before the first run.
     """
@@ -36,22 +36,22 @@ class CrewPool:
         self._idle_shutdown_task: asyncio.Task[None] | None = None
         self._closed = False
 
-    async def run(self, job: Job, stepped: Callable[[Step], None]) -> Finished:
+    async def run(self, request: CrewRequest, stepped: Callable[[Step], None]) -> Finished:
         model = self._settings.model
         if model.name == EXTRACTIVE:
-            return build_crew_result((), job.brief, None, None)
-        done = list(select_resumable_steps(job.done, job.brief))
+            return build_crew_result((), request.brief, None, None)
+        done = list(select_resumable_steps(request.done, request.brief))
         error_message = None
         fault = None
         try:
-            if has_steps_left(done, job.brief):
+            if has_steps_left(done, request.brief):
                 async with self._slots:
                     with self._keep_supervisor_alive():
-                        await self._run_with_deadline(job, done, stepped)
+                        await self._run_with_deadline(request, done, stepped)
         except CrewRunFailed as error:
             error_message = str(error)
             fault = error.fault
-        return replace(build_crew_result(done, job.brief, error_message, fault), model=model.name)
+        return replace(build_crew_result(done, request.brief, error_message, fault), model=model.name)
 
     async def close(self) -> None:
         self._closed = True
@@ -84,15 +84,15 @@ class CrewPool:
         if pipe is not None:
             self._idle_shutdown_task = asyncio.create_task(pipe.close())
 
-    async def _run_with_deadline(self, job: Job, done: list[Step], on_step: Callable[[Step], None]) -> None:
+    async def _run_with_deadline(self, request: CrewRequest, done: list[Step], on_step: Callable[[Step], None]) -> None:
         """Have the crew take all remaining steps within the deadline. Raises :class:`CrewRunFailed`."""
         deadline = self._settings.deadline
-        if job.brief.purpose is DraftPurpose.SPLIT:
+        if request.brief.purpose is DraftPurpose.SPLIT:
             deadline = self._settings.split_deadline or deadline
         try:
             pipe = await self._ensure_supervisor()
             async with asyncio.timeout(deadline / 1000):
-                await self._drive_run(pipe, job, done, on_step)
+                await self._drive_run(pipe, request, done, on_step)
         except TimeoutError:
             message = f"the crew took more than {deadline / 1000:g} s"
             raise CrewRunFailed(CrewFault.LATE, message) from None
@@ -128,7 +128,7 @@ class CrewPool:
         return pipe
 
     async def _drive_run(
-        self, pipe: SupervisorConnection, job: Job, done: list[Step], on_step: Callable[[Step], None]
+        self, pipe: SupervisorConnection, request: CrewRequest, done: list[Step], on_step: Callable[[Step], None]
     ) -> None:
         """Start the crew's process, take the remaining steps with it, and append each to ``done``."""
 
@@ -140,7 +140,7 @@ class CrewPool:
         try:
             exchange = partial(pipe.exchange, run)
             await take_due_steps(
-                replace(job, done=tuple(done)), self._settings.model, self._quirks, exchange, record_step
+                replace(request, done=tuple(done)), self._settings.model, self._quirks, exchange, record_step
             )
         finally:
             await asyncio.shield(asyncio.create_task(pipe.kill_run(run)))

@@ -18,7 +18,7 @@ import structlog
 from bot.basics.bounded_cache import BoundedCache
 from bot.basics.vocabulary import Index, Instant, IssueId, TextId
 from bot.dashboard.page import BotParts, Viewer
-from bot.dashboard.threads import SharedJobs, run_in_thread
+from bot.dashboard.threads import SharedTasks, run_in_thread
 from bot.dashboard.titles import TitleCache
 from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.oversight.awareness.open_work import UsualClosingDays, compute_usual_closing_days
@@ -36,7 +36,7 @@ MIN_COOLDOWN_MS = 1_500
 REFRESH_ALLOWANCE_MS = 2_500
 """An outdated result whose refresh nobody has asked for is used for this long plus its cooldown."""
 MAX_YIELD_SECONDS = 1.5
-"""A job that nobody waits for pauses for others, but only until this many seconds after its start."""
+"""A task that nobody waits for pauses for others, but only until this many seconds after its start."""
 MAX_RESULTS_PER_KIND = 256
 """The most results of one kind that the cache holds."""
 
@@ -86,7 +86,7 @@ class PageCache:
         self._slots: defaultdict[str, BoundedCache[Hashable, _CacheSlot]] = defaultdict(
             lambda: BoundedCache(MAX_RESULTS_PER_KIND)
         )
-        self._jobs = SharedJobs[_CachedResult](max_concurrent=2)
+        self._shared_tasks = SharedTasks[_CachedResult](max_concurrent=2)
         self._refresh_lock = asyncio.Lock()
         self._min_applied_index = Index(0)
         self._habits: tuple[Instant, UsualClosingDays] | None = None
@@ -112,7 +112,7 @@ class PageCache:
             dropped_slot.due = None
         while (result := slot.result) is None or not self._is_usable(result, slot, viewer):
             slot.due = None
-            result = await self._jobs.run(slot, partial(self._compute_and_store, slot, viewer, compute))
+            result = await self._shared_tasks.run(slot, partial(self._compute_and_store, slot, viewer, compute))
             if result.applied >= state.applied_index and not self._has_erased_text(result):
                 return cast("Computed", result.data)
         if result.applied < state.applied_index or self._parts.now() - result.at > MAX_RESULT_AGE_MS / 2:
@@ -162,7 +162,7 @@ class PageCache:
         deadline = monotonic() + MAX_YIELD_SECONDS
 
         def read_text(text: TextId) -> str | None:
-            self._jobs.yield_to_awaited_jobs(slot, deadline)
+            self._shared_tasks.yield_to_awaited_tasks(slot, deadline)
             if text not in texts:
                 texts[text] = self._titles.get_cached(text) or viewer.audience.words(text)
             return texts[text]
@@ -213,7 +213,9 @@ class PageCache:
             if pending_request is None:
                 return
             try:
-                await self._jobs.run(slot, partial(self._compute_and_store, slot, *pending_request), in_background=True)
+                await self._shared_tasks.run(
+                    slot, partial(self._compute_and_store, slot, *pending_request), in_background=True
+                )
             except Exception:
                 slot.result = None  # the next request shows the error
                 log.exception("a page could not be renewed")

@@ -15,7 +15,7 @@ from bot.basics.errors import Outage, UserMistake
 from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.dashboard import replay
 from bot.dashboard.page import BotParts, Viewer
-from bot.dashboard.threads import SharedJobs, run_in_thread
+from bot.dashboard.threads import SharedTasks, run_in_thread
 from bot.dashboard.visible_state import filter_visible_state
 from bot.log.reader import LedgerReader
 from bot.orchestrator.scan_view import trust_unknown_writers
@@ -39,7 +39,7 @@ class PastStates:
         self._ledger = parts.ledger
         self._parts = parts
         self._cached_states = BoundedCache[tuple[IssueId, Index], State](MAX_CACHED_STATES)
-        self._jobs = SharedJobs[State](max_concurrent=1)
+        self._shared_tasks = SharedTasks[State](max_concurrent=1)
         self._pending_slots = asyncio.Semaphore(MAX_PENDING_REPLAYS)
         self._spare_process: ChildProcess | None = None
 
@@ -47,7 +47,7 @@ class PastStates:
         """Start the process for the next replay in advance, which saves that replay half a second. End it
         with :meth:`close`.
         """
-        if self._spare_process is None and not self._jobs.is_busy and isinstance(self._ledger, LedgerReader):
+        if self._spare_process is None and not self._shared_tasks.is_busy and isinstance(self._ledger, LedgerReader):
             self._spare_process = await _start_replay_process(self._ledger)
 
     async def close(self) -> None:
@@ -67,7 +67,7 @@ class PastStates:
             raise Outage("too many earlier states are being read")
         try:
             async with self._pending_slots, asyncio.timeout(REPLAY_TIMEOUT_SECONDS):
-                return await self._jobs.run(key, partial(self._replay_and_cache, *key))
+                return await self._shared_tasks.run(key, partial(self._replay_and_cache, *key))
         except TimeoutError:
             raise UserMistake("Reading the history took too long. Try an earlier time.") from None
 

@@ -65,7 +65,7 @@ class EarlierTestsCheck(Record):
     adds_no_test: bool = False
     """Whether the commit changes code and adds no test."""
     restored_commits: tuple[str, ...] = ()
-    """Those of ``RunnerJob.weakening_commits`` whose earlier tests pass again on this commit."""
+    """Those of ``AttemptSpec.weakening_commits`` whose earlier tests pass again on this commit."""
     ignored_failures: tuple[str, ...] = ()
     """The tests that the commit's own run names as failed, although its command succeeds."""
     skips_earlier_tests: bool = False

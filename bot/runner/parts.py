@@ -25,7 +25,7 @@ from bot.runner.github.pulls import PullRequestClient
 from bot.runner.prompts.siblings import SiblingNote
 from bot.runner.prompts.task import AttemptSituation, KeptWork, render_prompt
 from bot.runner_api.agent_tools import ContextReport
-from bot.runner_api.runs import RunnerJob
+from bot.runner_api.runs import AttemptSpec
 from bot.system.clock import wall_clock
 from bot.system.limited_process import LimitedProcessPool
 from bot.text.secrets import SecretScanner
@@ -79,22 +79,24 @@ class RunnerParts:
         """Raise Misconfigured if git or a program of the profile cannot start, before an issue is claimed in vain."""
         check_git_version()
         root = self.folder.root
-        job = launch.LaunchJob(self.profile, "", root, root, root, root, self.environment)
+        launch_spec = launch.LaunchSpec(self.profile, "", root, root, root, root, self.environment)
         first_commands = self.profile.setup[:1] or self.profile.test  # the set-up may install the others
-        job.resolve_agent_command()
-        job.refuse_lost_sources(agent=True)
-        job.build_environment(agent=True)  # This refuses variables with which a denial of the user would be lost.
+        launch_spec.resolve_agent_command()
+        launch_spec.refuse_lost_sources(agent=True)
+        launch_spec.build_environment(
+            agent=True
+        )  # This refuses variables with which a denial of the user would be lost.
         for command in first_commands:
             with suppress(launch.ProgramNotInWorkspace):
-                job.resolve_program(job.wrap_command(command.words))
+                launch_spec.resolve_program(launch_spec.wrap_command(command.words))
 
-    def gather_secrets(self, job: RunnerJob | None = None, repository: str = "") -> SecretScanner:
-        """Return the secrets that must not leave this machine for ``repository``, or for that of ``job``.
+    def gather_secrets(self, spec: AttemptSpec | None = None, repository: str = "") -> SecretScanner:
+        """Return the secrets that must not leave this machine for ``repository``, or for that of ``spec``.
 
         The tokens of ecos are also recognised by their format.
         """
-        tokens = (self.pulls.token(), job.issue_token if job else "")
-        public_words = self.public_words.get(job.repository if job else repository, ())
+        tokens = (self.pulls.token(), spec.issue_token if spec else "")
+        public_words = self.public_words.get(spec.repository if spec else repository, ())
         return known_secrets.gather_secrets(self.profile, self.environment, tokens, public_words)
 
     async def find_public_words(self, repository: str, git: Git, base_commit: str) -> frozenset[str]:
@@ -106,38 +108,38 @@ class RunnerParts:
         self.public_words[repository] = await find_words_in_commit(git, base_commit, words)
         return self.public_words[repository]
 
-    def build_publish_rules(self, repository: str, job: RunnerJob | None = None) -> PublishRules:
+    def build_publish_rules(self, repository: str, spec: AttemptSpec | None = None) -> PublishRules:
         """Return what the check before a push to ``repository`` refuses and allows."""
         local_files = read_local_files(self.profile, repository, self.environment).given
         return PublishRules(
-            self.gather_secrets(job, repository),
+            self.gather_secrets(spec, repository),
             self.profile.allow,
-            approved_workflows=job.approved_workflows if job else "",
+            approved_workflows=spec.approved_workflows if spec else "",
             local_paths=[file.path for file in local_files],
             local_contents=[file.content.data for file in local_files],
         )
 
-    async def get_workspace(self, job: RunnerJob) -> Workspace:
-        ref = IssueRef(RepoName(*job.repository.split("/")), job.number)
-        rules = self.build_publish_rules(job.repository, job)
-        joint_branch = job.joint.branch if job.joint else ""
-        workspace = await self.workspaces.open_for_issue(ref, job.title, job.branch, rules, joint_branch)
-        workspace.is_persons_pull = job.is_persons_pull
+    async def get_workspace(self, spec: AttemptSpec) -> Workspace:
+        ref = IssueRef(RepoName(*spec.repository.split("/")), spec.number)
+        rules = self.build_publish_rules(spec.repository, spec)
+        joint_branch = spec.joint.branch if spec.joint else ""
+        workspace = await self.workspaces.open_for_issue(ref, spec.title, spec.branch, rules, joint_branch)
+        workspace.is_persons_pull = spec.is_persons_pull
         return workspace
 
-    async def renew_publish_rules(self, job: RunnerJob, workspace: Workspace) -> None:
+    async def renew_publish_rules(self, spec: AttemptSpec, workspace: Workspace) -> None:
         """Let ``workspace`` check for the secrets as they are now, given its base. Raises Outage."""
         await self.find_public_words(
-            job.repository, self.workspaces.get_clone(workspace.remote).git, workspace.base_commit
+            spec.repository, self.workspaces.get_clone(workspace.remote).git, workspace.base_commit
         )
-        workspace.replace_rules(self.build_publish_rules(job.repository, job))
+        workspace.replace_rules(self.build_publish_rules(spec.repository, spec))
 
-    def build_launch_job(self, job: RunnerJob, workspace: Workspace) -> launch.LaunchJob:
-        """Return the folders, variables and limits with which the profile's commands run for ``job``."""
-        files = self.folder.get_issue_files(job.item)
-        return launch.LaunchJob(
+    def build_launch_spec(self, spec: AttemptSpec, workspace: Workspace) -> launch.LaunchSpec:
+        """Return the folders, variables and limits with which the profile's commands run for ``spec``."""
+        files = self.folder.get_issue_files(spec.item)
+        return launch.LaunchSpec(
             self.profile,
-            job.repository,
+            spec.repository,
             workspace.path,
             workspace.shared_objects_folder,
             files.scratch,
@@ -145,26 +147,26 @@ class RunnerParts:
             self.environment,
             variables={
                 "ECOS_URL": self.bot.url,
-                "ECOS_TOKEN": job.issue_token,
-                "ECOS_ITEM": job.item,
-                "ECOS_CLAIM": str(job.token),
-                "ECOS_ATTEMPT": str(job.attempt),
-                "ECOS_TURN": str(job.repair_number),
+                "ECOS_TOKEN": spec.issue_token,
+                "ECOS_ITEM": spec.item,
+                "ECOS_CLAIM": str(spec.token),
+                "ECOS_ATTEMPT": str(spec.attempt),
+                "ECOS_TURN": str(spec.repair_number),
             },
-            dollars=job.dollars_left,
-            minutes=None if job.seconds_left is None else job.seconds_left / 60,
+            dollars=spec.dollars_left,
+            minutes=None if spec.seconds_left is None else spec.seconds_left / 60,
             tokens=(self.pulls.token(),),
-            public_words=self.public_words.get(job.repository, frozenset()),
+            public_words=self.public_words.get(spec.repository, frozenset()),
             siblings=workspace.siblings,
             failed_output=files.failed_output if files.failed_output.exists() else None,
         )
 
-    def get_agent_summary(self, job: RunnerJob) -> SummaryStore:
-        return SummaryStore(self.folder.get_issue_files(job.item).scratch)
+    def get_agent_summary(self, spec: AttemptSpec) -> SummaryStore:
+        return SummaryStore(self.folder.get_issue_files(spec.item).scratch)
 
     def build_prompt(
         self,
-        job: RunnerJob,
+        spec: AttemptSpec,
         context: ContextReport,
         base: str,
         conflicts: Sequence[str] = (),
@@ -176,23 +178,23 @@ class RunnerParts:
         new_failures: str = "",
         set_up_failure: SetUpFailure | None = None,
     ) -> str:
-        files = self.folder.get_issue_files(job.item)
+        files = self.folder.get_issue_files(spec.item)
         saved = files.read_saved_attempt()
         has_output_file = bool(saved.output) and files.failed_output.exists()
-        tests = [*map(launch.format_command, self.profile.test_commands_for(job.repository))]
-        summary_file = str(self.get_agent_summary(job).file)
+        tests = [*map(launch.format_command, self.profile.test_commands_for(spec.repository))]
+        summary_file = str(self.get_agent_summary(spec).file)
         situation = AttemptSituation(
-            item=job.item,
+            item=spec.item,
             base=base,
-            is_repair=job.repair_number > 0,
-            has_remarks=not REMARK_REASONS.isdisjoint(job.needs_repair),
+            is_repair=spec.repair_number > 0,
+            has_remarks=not REMARK_REASONS.isdisjoint(spec.needs_repair),
             tests=tests,
             must_pass=self.profile.tests_first,
             old_failures=old_failures,
             new_failures=new_failures,
             set_up_failure=set_up_failure.detail + set_up_failure.cause if set_up_failure else "",
             set_up_output=set_up_failure.output if set_up_failure else "",
-            is_persons_pull=job.is_persons_pull,
+            is_persons_pull=spec.is_persons_pull,
             conflicts=conflicts,
             kept_work=kept_work,
             earlier=saved.failure,
@@ -202,14 +204,14 @@ class RunnerParts:
             if has_output_file
             else "",
             summary_file=summary_file,
-            was_edited=saved.is_outdated(job.text_digest),
+            was_edited=saved.is_outdated(spec.text_digest),
             siblings=siblings,
-            local_files=[*self.profile.local_files_for(job.repository)],
+            local_files=[*self.profile.local_files_for(spec.repository)],
             unpublished=[change for change in unpublished if change.may_be_work],
-            is_joint=job.joint is not None,
-            has_changed_dependency="dependency-changed" in job.needs_repair and not job.tries_pins,
-            dropped=job.dropped,
-            earlier_decisions=self.get_agent_summary(job).read_report(job.repair_number).decisions,
-            language=Language(job.language),
+            is_joint=spec.joint is not None,
+            has_changed_dependency="dependency-changed" in spec.needs_repair and not spec.tries_pins,
+            dropped=spec.dropped,
+            earlier_decisions=self.get_agent_summary(spec).read_report(spec.repair_number).decisions,
+            language=Language(spec.language),
         )
         return render_prompt(situation, context)

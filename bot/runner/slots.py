@@ -301,15 +301,15 @@ class AgentRunner:
             )
             self._stopping.set()
 
-    async def _run_attempt(self, slot: int, job: runs.RunnerJob) -> None:
-        parts = replace(self._fallbacks.get_parts(self._parts, job.fallback), item=job.item)
+    async def _run_attempt(self, slot: int, spec: runs.AttemptSpec) -> None:
+        parts = replace(self._fallbacks.get_parts(self._parts, spec.fallback), item=spec.item)
         profile = parts.profile
-        if job.dollars_left is not None:  # The limit may come from `ecos run set`.
-            self._warn_of_dollar_limit(profile, job.seconds_left)
-        if job.taken_over:
-            self._report_notice(f"{profile.name} continues the work of {job.taken_over[0]} on {job.item}")
-        resize = (lambda _: None) if job.fallback else self._set_slot_count  # The slots are the first profile's.
-        attempt = self.attempts[slot] = AttemptExecutor(parts, slot, job, resize)
+        if spec.dollars_left is not None:  # The limit may come from `ecos run set`.
+            self._warn_of_dollar_limit(profile, spec.seconds_left)
+        if spec.taken_over:
+            self._report_notice(f"{profile.name} continues the work of {spec.taken_over[0]} on {spec.item}")
+        resize = (lambda _: None) if spec.fallback else self._set_slot_count  # The slots are the first profile's.
+        attempt = self.attempts[slot] = AttemptExecutor(parts, slot, spec, resize)
         if self._last_idle_reason != runs.FILING_REASON:  # That one would be told again after each issue.
             self._last_idle_reason = ""
         result = _RUNNER_STOPPED_RESULT
@@ -324,7 +324,7 @@ class AgentRunner:
             if result.base:
                 self._base_watches[profile.name].note_failure(result.base, profile)
             if result.has_pushed_code:
-                self._warn_of_missing_tests(job.repository)
+                self._warn_of_missing_tests(spec.repository)
             await self._end_claim(attempt, result)
         finally:
             self.attempts[slot] = None
@@ -339,7 +339,7 @@ class AgentRunner:
             await wait_for(end_task, SHUTDOWN_TIMEOUT_SECONDS)
         except TimeoutError:
             self._report_notice(
-                f"{attempt.job.item} was not given back: the next runner here resumes it, or its claim expires"
+                f"{attempt.spec.item} was not given back: the next runner here resumes it, or its claim expires"
             )
         finally:
             await cancel_and_wait(end_task, stopping_task)
@@ -370,8 +370,8 @@ class AgentRunner:
         last_request = replace(self._work_request, slot=slot, limits=replace(self._work_request.limits, slots=0))
         last_request = self._fallbacks.add_to_request(self._parts.profile, last_request)
         with suppress(Outage):  # The outage was reported already, and a claim expires by itself.
-            if job := (await self._parts.bot.call(NEXT, last_request)).job:
-                await self._run_attempt(slot, job)
+            if spec := (await self._parts.bot.call(NEXT, last_request)).job:
+                await self._run_attempt(slot, spec)
 
     async def _run_housekeeping(self) -> None:
         """Reopen the slots that still have attempts from before the runner's restart, then clean up regularly."""

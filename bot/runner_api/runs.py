@@ -236,7 +236,7 @@ class EarlierPush(Struct, frozen=True, kw_only=True):
     proof: CommitProof | None = None
 
 
-class CopyJob(Struct, frozen=True, kw_only=True):
+class CopySpec(Struct, frozen=True, kw_only=True):
     """The copy that an attempt is to make."""
 
     repository: str
@@ -246,7 +246,7 @@ class CopyJob(Struct, frozen=True, kw_only=True):
     """For a repeated copy, when it was approved. Others may have changed its source since."""
 
 
-class RunnerJob(Struct, frozen=True, kw_only=True, rename={"repair_number": "turn"}):
+class AttemptSpec(Struct, frozen=True, kw_only=True, rename={"repair_number": "turn"}):
     """One attempt at an issue, which the bot hands to a runner."""
 
     item: str
@@ -312,7 +312,7 @@ class RunnerJob(Struct, frozen=True, kw_only=True, rename={"repair_number": "tur
     """As in the ``MergeTestJob`` of ``pull_request``, if its last test has failed."""
     tries_pins: bool = False
     """Whether ``pull_request`` has failed with moved pins, so that its repair must pass with them too."""
-    copy: CopyJob | None = None
+    copy: CopySpec | None = None
     revert: RevertTask | None = None
     runner_commits: tuple[str, ...] = ()
     """The commits that runners have pushed to ``pull_request``."""
@@ -342,7 +342,7 @@ class NextResult(Struct, frozen=True, kw_only=True):
 
     slots: int
     """The number of slots that the runner should have now."""
-    job: RunnerJob | None = None
+    job: AttemptSpec | None = None
     reason: str = ""
     """If there is no ``job``, a keyword that says why."""
     message: str = ""
@@ -362,13 +362,13 @@ class BaseBranches(Struct, frozen=True):
 
 
 class DryRunResult(Struct, frozen=True):
-    """The result of a dry run: the jobs that would start, one for each slot."""
+    """The result of a dry run: the attempts that would start, one for each slot."""
 
-    jobs: tuple[RunnerJob, ...]
+    jobs: tuple[AttemptSpec, ...]
     message: str = ""
-    """The reason why there are no more jobs."""
+    """The reason why there are no more attempts."""
     contexts: tuple[JsonObject, ...] = ()
-    """The ``ContextReport`` of each job, as its agent would get it."""
+    """The ``ContextReport`` of each attempt, as its agent would get it."""
 
 
 class Beat(Arguments, frozen=True, omit_defaults=True):
@@ -385,7 +385,7 @@ class Beat(Arguments, frozen=True, omit_defaults=True):
     output: Output = ""
     fingerprints: Annotated[tuple[Fingerprint, ...], Meta(max_length=MAX_FINGERPRINTS)] = ()
     text_digest: Annotated[str, Meta(max_length=64)] = ""
-    """The digest from the job whose agent did the work, sent once the agent has finished.
+    """The digest from the attempt whose agent did the work, sent once the agent has finished.
 
     The bot then checks the issue on GitHub. It answers ``stopped`` if the issue has changed, and
     ``push-failed`` if GitHub does not show the issue.
@@ -459,7 +459,7 @@ class ScriptFailure(Struct, frozen=True, kw_only=True, forbid_unknown_fields=Tru
     """Why the attempt of a script has published nothing. The texts have no secrets, and no folders of the machine."""
 
     detail: Annotated[str, Meta(max_length=MAX_CAUSE_CHARS)] = ""
-    """The runner's own words, in the job's language."""
+    """The runner's own words, in the attempt's language."""
     exit_code: Annotated[int, Meta(ge=-(2**32), le=2**32)] | None = None
     """It is set only if the script itself has failed."""
     output: Annotated[str, Meta(max_length=MAX_CAUSE_CHARS)] = ""

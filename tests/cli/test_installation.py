@@ -11,7 +11,7 @@ from bot.cli.client.running_demo import Demo, announce_demo
 from bot.cli.main import main
 from bot.cli.terminal import Terminal
 from bot.config.installation import add_installation_to_environment, find_installation, remember_installation
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.folder import Folder
 from bot.system.private_files import write_private_file
@@ -115,7 +115,7 @@ def test_agent_with_token_gets_installations_address_but_not_its_data_folder(use
 
 @pytest.mark.parametrize("is_agent", [True, False])
 def test_runner_subprocess_can_neither_find_nor_replace_remembered_installation(user, folder, tmp_path, is_agent):
-    job = LaunchJob(AgentLaunchProfile("any"), "acme/api", tmp_path, tmp_path, tmp_path, tmp_path, user)
+    job = LaunchSpec(AgentLaunchProfile("any"), "acme/api", tmp_path, tmp_path, tmp_path, tmp_path, user)
     variables = job.build_environment(agent=is_agent)
 
     assert variables["HOME"] == user["HOME"]

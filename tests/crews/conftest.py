@@ -15,7 +15,7 @@ import uvloop
 
 from bot.basics.vocabulary import DAY, Duration
 from bot.crews.llm.server_quirks import ServerQuirks
-from bot.crews.port import Finished, Job, Step
+from bot.crews.port import CrewRequest, Finished, Step
 from bot.crews.settings import CrewSettings, ModelSettings
 from bot.crews.shell import CrewPool
 from tests.crews.interpreter import find_crew_python
@@ -47,11 +47,11 @@ class CrewHarness:
     async def _create_pool(self) -> CrewPool:
         return CrewPool(self.crew_settings)
 
-    def run(self, job: Job) -> Finished:
+    def run(self, job: CrewRequest) -> Finished:
         self.steps = []
         return self.runner.run(self.crew_pool.run(job, self.steps.append))
 
-    def run_all(self, *jobs: Job) -> list[Finished]:
+    def run_all(self, *jobs: CrewRequest) -> list[Finished]:
         """Run ``jobs`` concurrently, and return their results in the same order."""
 
         async def gather_results() -> list[Finished]:

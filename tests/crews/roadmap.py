@@ -5,7 +5,7 @@ The plan names the work of T1 itself, the title of W2 resembles T2, and W3 is un
 
 from bot.basics.vocabulary import DraftId, FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
 from bot.crews.brief import Brief, PlanLineKind, TheoryFact, WorkFact
-from bot.crews.port import Job, Step
+from bot.crews.port import CrewRequest, Step
 from bot.crews.settings import UNBOUNDED
 from bot.record.draft import DraftPurpose, ModelUsage
 
@@ -47,6 +47,6 @@ PLAN = Brief(
 )
 
 
-def make_crew_job(*done: Step, allowance: ModelUsage = AMPLE_ALLOWANCE) -> Job:
+def make_crew_job(*done: Step, allowance: ModelUsage = AMPLE_ALLOWANCE) -> CrewRequest:
     """Build a crew job for the sample plan, in which the steps ``done`` are already completed."""
-    return Job(DraftId("0badcafe"), PLAN, done, allowance)
+    return CrewRequest(DraftId("0badcafe"), PLAN, done, allowance)

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.crews.port import Finished, Job, Step
+from bot.crews.port import CrewRequest, Finished, Step
 from tests.crews.conftest import CrewHarness
 from tests.crews.provider import Provider
 from tests.crews.provider_harness import reply_by_agent
@@ -35,9 +35,9 @@ def test_model_matches_a_plan_statement_to_an_issue_without_shared_words(
     by_titles = build_harness_with_closed_issue()
     assert not by_titles.list_reply_texts("WAZAA#29")
     job = by_titles.jobs[0]  # its bookings go to a replica on virtual time
-    finished = asking.run(Job(job.draft, job.brief, job.done, job.allowance))
+    finished = asking.run(CrewRequest(job.draft, job.brief, job.done, job.allowance))
 
-    def crew(_: Job) -> tuple[tuple[Step, ...], Finished]:
+    def crew(_: CrewRequest) -> tuple[tuple[Step, ...], Finished]:
         return tuple(asking.steps), finished
 
     section = approve_and_read_section(build_harness_with_closed_issue(SimulationSettings(crew=crew)))

@@ -5,7 +5,7 @@ from html.parser import HTMLParser
 
 import httpx2
 
-from bot.crews.port import Finished, Job, Step
+from bot.crews.port import CrewRequest, Finished, Step
 from bot.crews.proposal import LeftOut, LeftOutKind, Proposal
 from bot.dashboard.web import Dashboard
 from bot.features.agents.proposals.facts import SPLITS
@@ -64,7 +64,7 @@ class PlannedSite(Site):
         self.edit_body("anna", HERE, PLAN)
         self.tell("/ecos split")
 
-    def _plan(self, job: Job) -> tuple[tuple[Step, ...], Finished]:
+    def _plan(self, job: CrewRequest) -> tuple[tuple[Step, ...], Finished]:
         return (), self.answer
 
     def visit(self, login: str) -> Visitor:

@@ -54,13 +54,13 @@ def test_abandoned_page_computation_pauses_for_an_active_request(
     dashboard, done = get_shared_dashboard(harness), list[str]()
     (viewer, _), kept = (harness.run(dashboard.viewers.build_viewer(None)), cache.PageCache(dashboard.parts))
     begun, visited, paused = (threading.Event() for _ in range(3))
-    wait = kept._jobs._changed.wait
+    wait = kept._shared_tasks._changed.wait
 
     def pause(timeout: float) -> bool:
         paused.set()
         return wait(timeout)
 
-    monkeypatch.setattr(kept._jobs._changed, "wait", pause)
+    monkeypatch.setattr(kept._shared_tasks._changed, "wait", pause)
 
     def abandoned(viewer: Viewer) -> PageData:
         begun.set()

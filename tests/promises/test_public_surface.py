@@ -52,7 +52,7 @@ GOLDEN = Path(__file__).parent / "surface"
 SENT: dict[str, Any] = {
     "crew answer matching": answers.Matching,
     "crew answer review": answers.Review,
-    "crew job": port.Job,
+    "crew job": port.CrewRequest,
     "crew model": settings.ModelSettings,
     "crew tape": tape.ModelAnswer,
     "etcd founded": layout.FoundingRecord,

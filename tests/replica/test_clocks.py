@@ -4,7 +4,7 @@ import pytest
 
 from bot.basics.vocabulary import DAY, HOUR
 from bot.crews.matching import match_by_similar_words
-from bot.crews.port import Finished, Job, Step
+from bot.crews.port import CrewRequest, Finished, Step
 from bot.crews.settings import DEFAULT_DAY_BUDGET as DAY_BUDGET
 from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultPlan, Rule, TimeoutAfter
 from bot.orchestrator.inputs.reply_limit import MAX_REPLIES_PER_HOUR
@@ -137,7 +137,7 @@ def writes(harness: ReplicaHarness) -> int:
 def test_daily_model_budget_renews_after_the_clock_is_set_back() -> None:
     spent = ModelUsage(calls=DAY_BUDGET.calls // 2)
 
-    def crew(job: Job) -> tuple[tuple[Step, ...], Finished]:
+    def crew(job: CrewRequest) -> tuple[tuple[Step, ...], Finished]:
         return (Step("research", "words", spent),), Finished(
             match_by_similar_words(job.brief), DraftAuthorKind.TEMPLATE
         )

@@ -7,7 +7,7 @@ import pytest
 from bot.basics.vocabulary import RepoName
 from bot.cli.admin.erase import list_texts_to_erase
 from bot.crews.matching import match_by_similar_words
-from bot.crews.port import Finished, Job, Step
+from bot.crews.port import CrewRequest, Finished, Step
 from bot.lab.sandbox import acts
 from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.record.draft import DraftAuthorKind
@@ -135,7 +135,7 @@ def test_deleting_an_issue_or_repository_erases_the_crew_inputs_that_quote_it(wh
     assert not harness.state.due_erasures
 
 
-def wordy(job: Job) -> tuple[tuple[Step, ...], Finished]:
+def wordy(job: CrewRequest) -> tuple[tuple[Step, ...], Finished]:
     """Each agent says again what it was told."""
     steps = tuple(Step(name, f"{name}: {job.brief.work}") for name in ("matching", "review"))
     return steps, Finished(match_by_similar_words(job.brief), DraftAuthorKind.TEMPLATE)

@@ -18,7 +18,7 @@ from typing import Self
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import Duration, Index, Instant, ReplicaId, Term, TextId
 from bot.crews.matching import match_by_similar_words
-from bot.crews.port import Finished, Job, Step
+from bot.crews.port import CrewRequest, Finished, Step
 from bot.github.limits import RateLimits as Allowance
 from bot.github.own.attribution import AuthorRewriter
 from bot.github.own.authorship import AuthorshipResolver
@@ -62,11 +62,11 @@ RESTART_DELAY_MS = 1_000
 
 CrewRunResult = tuple[tuple[Step, ...], Finished]
 """The steps of a crew run, and how it finished."""
-FakeCrew = Callable[[Job], CrewRunResult | Awaitable[CrewRunResult]]
+FakeCrew = Callable[[CrewRequest], CrewRunResult | Awaitable[CrewRunResult]]
 """A function that stands in for a crew: it returns the steps and the final result of the run for a job."""
 
 
-def draft_without_steps(job: Job) -> tuple[tuple[Step, ...], Finished]:
+def draft_without_steps(job: CrewRequest) -> tuple[tuple[Step, ...], Finished]:
     """Finish a crew job at once, without steps, with the template draft that matches similar names."""
     return (), Finished(match_by_similar_words(job.brief), DraftAuthorKind.TEMPLATE)
 
@@ -99,7 +99,7 @@ class SimulationSettings:
     copied_upto: Index = Index(0)
 
 
-ExternalEffect = Proposal | Call | Job
+ExternalEffect = Proposal | Call | CrewRequest
 """Something that a replica does outside its process: a log proposal, a call to GitHub or a crew job."""
 
 
@@ -125,7 +125,7 @@ class VirtualReplica:
         """The replica's answer to each cause that was passed to ``propose``."""
         self.warnings: list[str] = []
         self.effects: list[ExternalEffect] = []
-        self.jobs: list[Job] = []
+        self.jobs: list[CrewRequest] = []
         self.crashes = 0
         self.dice = count()
         """A counter that makes salts and random decisions differ from each other, yet stay reproducible."""
@@ -363,7 +363,7 @@ class SimulatedProcess:
         )
         return await response
 
-    async def run(self, job: Job, stepped: Callable[[Step], None]) -> Finished:
+    async def run(self, job: CrewRequest, stepped: Callable[[Step], None]) -> Finished:
         """Run a job with the fake crew, and report its steps with the configured delay."""
         await self._record_effect_or_crash(job)
         self._virtual_replica.jobs.append(job)

@@ -10,7 +10,7 @@ import pytest
 
 from bot.basics.errors import OperationFailed, Outage
 from bot.record.clients import AgentAttemptEnding as Ending
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.attempt import claim as claim_module
@@ -19,7 +19,7 @@ from bot.runner.attempt.fingerprint_pages import HEARTBEATS_PER_REPETITION, Fing
 from bot.runner.folder import Folder, SavedAttempt
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.result import AttemptResult
-from bot.runner_api.runs import BeatResult, EndResult, PushedWork, RunnerJob
+from bot.runner_api.runs import AttemptSpec, BeatResult, EndResult, PushedWork
 from bot.text.fingerprints import MAX_FINGERPRINTS
 from bot.text.secrets import SecretScanner
 
@@ -56,7 +56,7 @@ class ClaimHarness:
 
     def claim(self, **job):
         named = {"item": ITEM, "repository": "acme/api", "number": 1, "title": "", "url": "", "language": "en"}
-        return AttemptClaim(self.parts, 1, RunnerJob(**named, attempt=1, token=10, **job), lambda _: None)
+        return AttemptClaim(self.parts, 1, AttemptSpec(**named, attempt=1, token=10, **job), lambda _: None)
 
 
 @pytest.fixture
@@ -100,7 +100,7 @@ async def test_restarted_runner_finds_what_the_agent_its_probe_and_its_mend_have
     run_agent(claim, 7, 2)
     claim.probe_progress.alive = 1
     claim.probe_progress.dollars = 0.5
-    mend = claim.begin_mending(LaunchJob(harness.parts.profile, "acme/api", *[Path()] * 4, {}))
+    mend = claim.begin_mending(LaunchSpec(harness.parts.profile, "acme/api", *[Path()] * 4, {}))
     claim.progress.most_dollars = mend.dollars
     run_agent(claim, 3, of_mend)
     claim.begin_stage(claim.stage, claim.activity)
@@ -119,7 +119,7 @@ async def test_mend_without_a_cost_is_estimated_from_the_first_run_up_to_its_all
 ):
     claim = harness.claim(dollars_left=4)
     run_agent(claim, 10, first)
-    mend = claim.begin_mending(LaunchJob(harness.parts.profile, "acme/api", *[Path()] * 4, {}))
+    mend = claim.begin_mending(LaunchSpec(harness.parts.profile, "acme/api", *[Path()] * 4, {}))
     claim.progress.most_dollars = mend.dollars
     run_agent(claim, mend_seconds, None)
 

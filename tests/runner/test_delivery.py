@@ -20,14 +20,14 @@ from bot.runner.parts import RunnerParts
 from bot.runner.publishing import delivery
 from bot.runner.publishing.delivery import build_commit_message, build_report, open_or_update_pull
 from bot.runner.publishing.joint_description import JoinedIssues
-from bot.runner_api.runs import JointBranchTarget, RunnerJob
+from bot.runner_api.runs import AttemptSpec, JointBranchTarget
 from tests.runner.agents.jobs import build_agent_job
 from tests.runner.scripted.repository import returning
 
 pytestmark = pytest.mark.anyio
 KEY = "k3Zq8vLw#7'r2Xm@t9Bd"
 SITE = "https://git.example"
-JOB = RunnerJob(item="acme/api#1", repository="acme/api", number=1, title="Totals", url="", language="en", attempt=1)
+JOB = AttemptSpec(item="acme/api#1", repository="acme/api", number=1, title="Totals", url="", language="en", attempt=1)
 REPAIR = structs.replace(JOB, repair_number=1)
 
 
@@ -65,14 +65,14 @@ class Scene:
             return GitHubAnswer(200, body={"id": 7, "clone_url": SITE, "default_branch": "main"})
         return GitHubAnswer(200, body=texts[0] if call.path.endswith("/2") else texts)
 
-    def write_summary(self, job: RunnerJob, text: str) -> None:
+    def write_summary(self, job: AttemptSpec, text: str) -> None:
         self.parts.get_agent_summary(job).begin(job.repair_number)
         file = self.parts.get_agent_summary(job).file
         assert str(file) in self.parts.build_prompt(job, {}, "main")
         file.parent.mkdir(exist_ok=True)
         file.write_text(text, "utf-8")
 
-    async def deliver(self, job: RunnerJob, issue: str = "", template: str = "", **proof: Any) -> None:
+    async def deliver(self, job: AttemptSpec, issue: str = "", template: str = "", **proof: Any) -> None:
         self.workspace.read_pull_template = returning(template)
         report = build_report(self.parts, job, self.workspace, CommitProof(**proof), commit="a" * 40)
         await open_or_update_pull(self.parts, job, self.workspace, {"text": issue}, report)

@@ -56,7 +56,7 @@ async def test_runner_says_that_an_unreported_cost_is_assumed(machine: RunnerMac
 
 async def test_resumed_attempt_of_unknown_cost_starts_no_agent(machine: RunnerMachine) -> None:
     killed = await machine.claim_issue("true")
-    await machine.parts.bot.call(BEAT, runs.Beat(PROFILE, killed.job.token, seconds=1))
+    await machine.parts.bot.call(BEAT, runs.Beat(PROFILE, killed.spec.token, seconds=1))
     resumed = await machine.claim_issue("true")
     assert "the cost is not known" in (await resumed.run()).detail
     assert resumed.claim.progress.seconds == 0
@@ -128,7 +128,7 @@ async def test_workspace_is_removed_only_if_github_confirms_that_its_issue_has_e
     lab = machine.lab
     attempt = await machine.claim_issue("echo new > table.txt", test="test ! -e table.txt")
     await attempt.claim.end(await attempt.run())
-    file = (await machine.parts.get_workspace(attempt.job)).path / "table.txt"
+    file = (await machine.parts.get_workspace(attempt.spec)).path / "table.txt"
     lab.act(acts.CloseIssue(USER, RepoName("shop", "api"), 1))
     await lab.stage.rest()
 
@@ -149,7 +149,7 @@ async def test_agent_gets_the_token_of_its_issue_and_no_command_gets_that_of_the
     attempt = await machine.claim_issue(agent, test=f"env > '{tmp_path}/tests'; false")
     await attempt.run()
     of_agent, of_tests = ((tmp_path / name).read_text("utf-8") for name in ("agent", "tests"))
-    assert f"ECOS_TOKEN={attempt.job.issue_token}" in of_agent.splitlines()
+    assert f"ECOS_TOKEN={attempt.spec.issue_token}" in of_agent.splitlines()
     assert TOKEN not in of_agent + of_tests
     assert "ECOS_DATA_DIR" not in of_agent + of_tests
 

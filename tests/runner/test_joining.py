@@ -379,9 +379,9 @@ async def test_changed_dependency_starts_an_agent_only_if_the_dependents_tests_f
 async def test_attempt_can_be_stopped_while_it_waits_for_the_lock_on_the_plan_branch(machine):
     await plan_two_issues(machine)
     attempt = await machine.claim_issue(OWN_FILE)
-    workspace = await machine.parts.get_workspace(attempt.job)
+    workspace = await machine.parts.get_workspace(attempt.spec)
     await workspace.prepare()
-    async with workspace.lock_plan_branch(attempt.job.joint.branch):
+    async with workspace.lock_plan_branch(attempt.spec.joint.branch):
         running = asyncio.create_task(attempt.run())
         await machine.lab.until(lambda: attempt.claim.activity == "waiting" or running.done())
         attempt.claim.stop(AgentAttemptEnding.STOPPED, "a person stopped it")
@@ -438,7 +438,7 @@ async def test_finished_work_creates_no_new_plan_branch_if_the_pull_request_was_
 
 
 def make_job(number):
-    return runs.RunnerJob(
+    return runs.AttemptSpec(
         item=f"shop/web#{number}",
         repository="shop/web",
         number=number,

@@ -14,7 +14,7 @@ from bot.runner.blame.agent_errors import (
 
 def describe(function, output, folder, code=1, kind="crashed"):
     root = Path("/state", folder)
-    job = launch.LaunchJob(AgentLaunchProfile("a"), "acme/api", root, root, root / "files", root, {})
+    job = launch.LaunchSpec(AgentLaunchProfile("a"), "acme/api", root, root, root / "files", root, {})
     printed = output.replace("HERE", str(root))
     text = f"--- the program: run {root}\n{printed}"
     return function(supervise.ProgramEnding(kind, f"exited with code {code}", text, printed=printed), job)

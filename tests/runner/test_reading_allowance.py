@@ -10,7 +10,7 @@ import pytest
 from bot.basics.errors import Outage, UserMistake
 from bot.record.draft import CrewFault
 from bot.runner import meter
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.attempt.reviewing import booking
 from bot.runner.jobs import session
@@ -20,7 +20,7 @@ from bot.runner_api.reviews import ReviewAllowance
 from bot.runner_api.runs import ProfileLimits
 
 pytestmark = pytest.mark.anyio
-LAUNCH_JOB = LaunchJob(AgentLaunchProfile("coder"), "acme/api", Path(), Path(), Path(), Path(), {})
+LAUNCH_JOB = LaunchSpec(AgentLaunchProfile("coder"), "acme/api", Path(), Path(), Path(), Path(), {})
 LEASED_JOB = LeasedJob(lease="1", kind="planning", subject="acme/api#2", profile="coder", order=JobInput(1, {}))
 
 
@@ -90,7 +90,7 @@ async def test_run_without_an_answer_does_not_pass_an_earlier_answer_off_as_its_
     workspace.mkdir()
     (workspace / "answer.json").write_text("{}")
     profile = AgentLaunchProfile("coder", (sys.executable, "-S", "-c", ""))
-    job = LaunchJob(profile, "acme/api", workspace, workspace, tmp_path / "job", tmp_path / "log", {})
+    job = LaunchSpec(profile, "acme/api", workspace, workspace, tmp_path / "job", tmp_path / "log", {})
 
     result = await ReadingAgent(None, 60, None).ask(job, SimpleNamespace(number=1, prompt="Plan"), "answer.json")
 
@@ -107,7 +107,9 @@ def build_review(requests, *answers):
     parts = SimpleNamespace(
         profile=AgentLaunchProfile("coder"), workspaces=SimpleNamespace(git=None), bot=script_bot(requests, *answers)
     )
-    claim = SimpleNamespace(job=SimpleNamespace(token=10), seconds_used=90, dollars_spent=2, progress=SimpleNamespace())
+    claim = SimpleNamespace(
+        spec=SimpleNamespace(token=10), seconds_used=90, dollars_spent=2, progress=SimpleNamespace()
+    )
     return booking.BookedReview(parts, claim, AgentLaunchProfile("critic", limits={"daily_dollars": 9}))
 
 

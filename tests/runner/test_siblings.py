@@ -9,7 +9,7 @@ from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import RepoName, Visibility
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.profile_keys import SharedPaths
 from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
 from bot.runner.git.work_folder import Copy
@@ -125,7 +125,7 @@ def test_git_in_a_sibling_copy_does_not_discover_an_enclosing_repository(tmp_pat
     api = tmp_path / "7/w1/api"
     api.mkdir(parents=True)
     workspace = api.with_name("ecos-work")
-    job = LaunchJob(AgentLaunchProfile("mine"), "", workspace, tmp_path, tmp_path, tmp_path, {}, siblings=(api,))
+    job = LaunchSpec(AgentLaunchProfile("mine"), "", workspace, tmp_path, tmp_path, tmp_path, {}, siblings=(api,))
     variables = job.build_environment(agent=True)
     for folder in (api, api.parent):
         ran = subprocess.run(("git", "status"), cwd=folder, env=variables, capture_output=True, check=False)
@@ -157,7 +157,7 @@ async def test_workspace_at_the_path_of_an_earlier_release_keeps_its_unpublished
 def test_sandbox_wrappers_mount_each_sibling_copy(tmp_path):
     api, lib = tmp_path / "api", tmp_path / "lib"
     profile = AgentLaunchProfile("mine", ("agent",), wrapper=("box", "-v", "{sibling}:{sibling}"))
-    job = LaunchJob(profile, "", tmp_path, tmp_path, tmp_path, tmp_path, {}, siblings=(api, lib))
+    job = LaunchSpec(profile, "", tmp_path, tmp_path, tmp_path, tmp_path, {}, siblings=(api, lib))
     assert job.build_agent_command() == ("box", "-v", f"{api}:{api}", "-v", f"{lib}:{lib}", "agent")
     assert replace(job, siblings=()).build_agent_command() == ("box", "agent")
     boxed = replace(job, profile=AgentLaunchProfile("mine", ("agent",), bubblewrap=SharedPaths()))

@@ -17,15 +17,15 @@ from bot.runner.publishing.description import (
     render_update_comment,
 )
 from bot.runner.publishing.names import render_commit_subject, render_pull_title
-from bot.runner_api.runs import RunnerJob
+from bot.runner_api.runs import AttemptSpec
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.links import apply_github_closing_keywords, read_links
 from bot.text.markdown.reader import parse_markdown
 from bot.text.relations import build_grammar_settings
 
 
-def job(title: str = "", language: str = "en") -> RunnerJob:
-    return RunnerJob(
+def job(title: str = "", language: str = "en") -> AttemptSpec:
+    return AttemptSpec(
         item="acme/web#7",
         repository="acme/web",
         number=7,

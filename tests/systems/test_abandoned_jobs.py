@@ -8,7 +8,7 @@ from contextlib import closing
 
 import pytest
 
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.folder import Folder
 from bot.runner.jobs.leftovers import end_abandoned_jobs
@@ -30,7 +30,7 @@ def test_agent_is_ended_only_by_a_runner_of_its_profile_and_once_nobody_does_its
     place.mkdir(parents=True)
     (place / "running").touch()
     files.job_mark.write_text(agent, "utf-8")
-    job = LaunchJob(
+    job = LaunchSpec(
         profile=PROFILE, repository="", workspace=place, clone=place, folder=place, log=place, environment={}
     )
     command = [sys.executable, "-S", "-c", "import sys; print(flush=True); sys.stdin.read()"]

@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 
-from bot.runner.agents.launch import CannotStart, LaunchJob
+from bot.runner.agents.launch import CannotStart, LaunchSpec
 from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
 from bot.runner.agents.progress import ProgramProgress
 from bot.runner.agents.supervise import run_agent
@@ -51,10 +51,10 @@ def run[Result](work: Coroutine[Any, Any, Result]) -> Result:
         return runner.run(work)
 
 
-def job_of(folder: Path, *command: str, acp: bool = False, **environment: str) -> LaunchJob:
+def job_of(folder: Path, *command: str, acp: bool = False, **environment: str) -> LaunchSpec:
     (workspace := folder / "Zoé's work").mkdir(exist_ok=True)
     places = workspace, folder / "clone", folder / "own", folder / "log"
-    return LaunchJob(AgentLaunchProfile("a", command, acp=acp), "acme/api", *places, os.environ | environment)
+    return LaunchSpec(AgentLaunchProfile("a", command, acp=acp), "acme/api", *places, os.environ | environment)
 
 
 def wait_until_closed(line: socket.socket) -> None:

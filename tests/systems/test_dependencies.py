@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.git.check import PublishRules
 from bot.runner.git.program import Git
@@ -51,9 +51,9 @@ def test_one_of_forty_private_dependencies_is_cloned_with_variables_that_cmd_kee
     served = {f"acme/lib{n}": ServedCopy(n, objects, {"refs/heads/main": commit}, "main") for n in range(40)}
     dependencies = GitDependencies(GitHost("https", "github.com"), frozenset(served), served)
     surroundings = Surroundings(ProjectFiles(), (), (), dependencies)
-    job = LaunchJob(AgentLaunchProfile("a", ()), "acme/app", home / "app", home, home, home, os.environ)
+    job = LaunchSpec(AgentLaunchProfile("a", ()), "acme/app", home / "app", home, home, home, os.environ)
 
-    job = surroundings.add_to_job(job)
+    job = surroundings.add_to_launch_spec(job)
     tree = WorkingTree(job.workspace, "main", Git({}, {}), PublishRules())
     tree.write_dependency_files(surroundings.served_copies, job.link.files)
     environment = job.build_environment(agent=False) | {"GIT_ALLOW_PROTOCOL": "file"}

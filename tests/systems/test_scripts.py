@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.runner.agents.launch import CannotStart, LaunchJob, ProgramNotInWorkspace
+from bot.runner.agents.launch import CannotStart, LaunchSpec, ProgramNotInWorkspace
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.agents.progress import ProgramProgress
 from bot.runner.agents.set_up_failure import SetUpFailure
@@ -29,7 +29,7 @@ def anyio_backend():
 def job(tmp_path):
     (workspace := tmp_path / "Zoé d'Arc").mkdir()
     profile = AgentLaunchProfile("a", ("agent.cmd",))
-    return LaunchJob(profile, "acme/api", workspace, tmp_path, tmp_path / "own", tmp_path / "log", dict(os.environ))
+    return LaunchSpec(profile, "acme/api", workspace, tmp_path, tmp_path / "own", tmp_path / "log", dict(os.environ))
 
 
 @pytest.fixture

@@ -37,7 +37,7 @@ from bot.record.plain import from_plain, to_plain
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import AgentLaunchProfile, ProfileLoader, build_profile_loader, load_profiles
 from bot.runner.agents.variables.gathering import list_missing_variables
-from bot.runner.attempt.dry_run import PlannedJob, describe_planned_job
+from bot.runner.attempt.dry_run import PreviewedAttempt, describe_previewed_attempt
 from bot.runner.fallbacks import add_fallbacks
 from bot.runner.named_people import add_named_people, describe_named_people
 from bot.runner.parts import RunnerParts
@@ -333,12 +333,12 @@ async def _show_dry_run(environment: Mapping[str, str], options: Options, profil
         message = preview.message
         if not _has_agent_token(environment):
             message = f"{message} {await describe_questions(parts, request)}".strip()
-        jobs = [
-            await describe_planned_job(parts, job, cast("ContextReport", context))
-            for job, context in zip(preview.jobs, preview.contexts, strict=True)
+        specs = [
+            await describe_previewed_attempt(parts, spec, cast("ContextReport", context))
+            for spec, context in zip(preview.jobs, preview.contexts, strict=True)
         ]
-        lines = [line for job in jobs for line in _render_planned_job(job)]
-        show_result({"jobs": jobs, "message": message}, filter(None, (*lines, message)))
+        lines = [line for spec in specs for line in _render_previewed_attempt(spec)]
+        show_result({"jobs": specs, "message": message}, filter(None, (*lines, message)))
         parts.check_programs()
     return EXIT_OK
 
@@ -348,7 +348,7 @@ def _format_commands(commands: Sequence[Sequence[str]], folders: Sequence[str]) 
         yield format_command(ProjectCommand(tuple(words), folder))
 
 
-def _render_planned_job(job: PlannedJob) -> Iterator[str]:
+def _render_previewed_attempt(job: PreviewedAttempt) -> Iterator[str]:
     yield f"Would start {job['item']}, attempt {job['attempt']}: {collapse_whitespace(job['title'])}"
     yield f"  folder   {job['workspace']}"
     yield f"  branch   {job['branch']}"

@@ -132,15 +132,15 @@ def build_slot_table(runner: AgentRunner) -> Table:
 
 
 def _format_attempt_row(attempt: AttemptExecutor) -> tuple[str, ...]:
-    job = attempt.job
+    spec = attempt.spec
     activity = attempt.claim.programs.current
     wait = describe_activity(activity) if activity and activity.kind != "agent" else ""
     (minutes, seconds) = divmod(int(time.monotonic() - attempt.started_at), 60)
     return (
-        job.item.partition("/")[2],
-        f"{job.attempt} (repair)" if job.repair_number else str(job.attempt),
+        spec.item.partition("/")[2],
+        f"{spec.attempt} (repair)" if spec.repair_number else str(spec.attempt),
         attempt.claim.activity,
         f"{minutes}:{seconds:02}",
         f"${attempt.claim.dollars_spent:.2f}" if attempt.claim.dollars_spent else "",
-        wait or attempt.claim.progress.line[:300] or job.title,
+        wait or attempt.claim.progress.line[:300] or spec.title,
     )

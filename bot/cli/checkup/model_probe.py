@@ -10,7 +10,7 @@ from bot.basics.vocabulary import DraftId, FactId, IssueId, ItemState, Language,
 from bot.cli.checkup.diagnosis import Diagnosis, report_ok, report_warning
 from bot.crews.answers import parse_matched_pairs
 from bot.crews.brief import Brief, PlanLineKind, PlanWorkPair, TheoryFact, WorkFact
-from bot.crews.port import Finished, Job, Step
+from bot.crews.port import CrewRequest, Finished, Step
 from bot.crews.run_budget import add_budget_advice
 from bot.crews.settings import CrewSettings
 from bot.crews.shell import CrewPool
@@ -81,8 +81,8 @@ async def _run_first_crew_step(settings: CrewSettings, allowance: ModelUsage) ->
         steps.append(step)
         crew_task.cancel()
 
-    job = Job(DraftId("00000000"), _TEST_QUESTION, allowance=allowance)
-    crew_task = asyncio.create_task(pool.run(job, record_step_and_stop))
+    request = CrewRequest(DraftId("00000000"), _TEST_QUESTION, allowance=allowance)
+    crew_task = asyncio.create_task(pool.run(request, record_step_and_stop))
     try:
         await asyncio.wait({crew_task})
     finally:

@@ -16,7 +16,7 @@ from bot.preflight.texts import describe_obstacle
 from bot.preflight.told_causes import ToldCauses
 from bot.runner.agents.fence.bubblewrap import find_start_problem
 from bot.runner.agents.installed_programs import explain_hidden_programs
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.profiles import (
     AgentLaunchProfile,
     load_accepted_tests,
@@ -76,7 +76,7 @@ def check_variables(environment: Mapping[str, str]) -> Iterator[Diagnosis]:
     nowhere = Path(os.devnull)
     for profile in _load_used_profiles(environment):
         try:
-            LaunchJob(profile, "", nowhere, nowhere, nowhere, nowhere, environment).refuse_lost_sources(agent=True)
+            LaunchSpec(profile, "", nowhere, nowhere, nowhere, nowhere, environment).refuse_lost_sources(agent=True)
         except Misconfigured as error:
             yield report_warning("profiles", str(error))
 

@@ -19,8 +19,8 @@ from bot.config.installation import is_in_agent_run
 from bot.features.pulls.merging.operations import PULLS_OPERATION
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.git.program import check_git_version
+from bot.runner.plan_checkout.checkout import PlanCheckout
 from bot.runner.plan_checkout.folder import choose_default_folder, open_plan_folder
-from bot.runner.plan_checkout.job import PlanCheckout
 from bot.runner.plan_checkout.profiles import PLAIN_PROFILE_NAME
 from bot.runner.plan_checkout.set_up import CloneSetUp, plan_shared_link_files
 from bot.runner_api.plan_pulls import ListPlanPulls
@@ -110,12 +110,14 @@ def _confirm_set_ups(checkout: PlanCheckout, *, yes: bool) -> bool:
 
 
 def _describe_set_up(set_up: CloneSetUp) -> Iterator[str]:
-    job = set_up.job
-    wrapper = f"in the wrapper of {job.profile.name}" if job.profile.has_wrapper else "without a wrapper"
-    yield f"  {job.workspace.name}, {wrapper}:"
-    for command in job.setup_commands:
-        yield f"    {job.format_for_people(command)}"
-    if not job.setup_commands:
+    launch_spec = set_up.launch_spec
+    wrapper = (
+        f"in the wrapper of {launch_spec.profile.name}" if launch_spec.profile.has_wrapper else "without a wrapper"
+    )
+    yield f"  {launch_spec.workspace.name}, {wrapper}:"
+    for command in launch_spec.setup_commands:
+        yield f"    {launch_spec.format_for_people(command)}"
+    if not launch_spec.setup_commands:
         yield "    (no command is needed)"
     for row in set_up.surroundings.stand_ins:
         yield f"    (../{row.sibling.name} is used in place of the required version of {row.pin.package})"
@@ -124,24 +126,24 @@ def _describe_set_up(set_up: CloneSetUp) -> Iterator[str]:
 async def _run_set_ups(checkout: PlanCheckout) -> None:
     checkout.folder.replace_link_files(plan_shared_link_files(checkout.set_ups))
     for set_up in checkout.set_ups:
-        print_safe_text(f"Setting up {set_up.job.workspace.name} …")
+        print_safe_text(f"Setting up {set_up.launch_spec.workspace.name} …")
         await checkout.run_set_up(set_up)
 
 
 def _list_commands_to_try(set_up: CloneSetUp) -> list[str]:
     """List what a person types to run the tests with the link."""
-    job = set_up.job
+    launch_spec = set_up.launch_spec
     lines = (
-        f"cd {shell_quote(str(job.workspace))}",
+        f"cd {shell_quote(str(launch_spec.workspace))}",
         format_set_variables(set_up.link_variables).removesuffix(";"),
-        *job.describe_test_commands(),
+        *launch_spec.describe_test_commands(),
     )
     return [line for line in lines if line]
 
 
 def _explain_how_to_run(set_up: CloneSetUp) -> Iterator[str]:
-    profile = set_up.job.profile
-    yield f"\nTo try {set_up.job.workspace.name}:"
+    profile = set_up.launch_spec.profile
+    yield f"\nTo try {set_up.launch_spec.workspace.name}:"
     for line in _list_commands_to_try(set_up):
         yield f"  {line}"
     if libraries := ", ".join(f"../{row.sibling.name}" for row in set_up.surroundings.stand_ins):
@@ -155,8 +157,8 @@ def _explain_how_to_run(set_up: CloneSetUp) -> Iterator[str]:
 
 def _show_outcome(checkout: PlanCheckout) -> int:
     reports = checkout.reports
-    done = [row for row in checkout.set_ups if reports[row.job.repository].setup == "done"]
-    commands = {set_up.job.repository: _list_commands_to_try(set_up) for set_up in done}
+    done = [row for row in checkout.set_ups if reports[row.launch_spec.repository].setup == "done"]
+    commands = {set_up.launch_spec.repository: _list_commands_to_try(set_up) for set_up in done}
     is_complete = not checkout.left_out and all(
         report.is_current and report.setup not in ("refused", "failed") for report in reports.values()
     )

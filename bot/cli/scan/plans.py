@@ -102,7 +102,7 @@ class PlanReader:
             )
             if not (pending := {*plans, *remaining} - self._read_threads):
                 return
-            await self._scanner.run_import_jobs(
+            await self._scanner.run_import_tasks(
                 *(partial(self._read_thread, issue, issue in plans) for issue in sorted(pending))
             )
             self._read_threads |= pending
@@ -182,7 +182,7 @@ class PlanReader:
                 repository, _list_human_comment_bodies(comments), with_mentions=False, as_plan=False
             ),
         ]
-        await self._scanner.run_import_jobs(*(partial(self._fetch_item_if_served, other) for other in referenced))
+        await self._scanner.run_import_tasks(*(partial(self._fetch_item_if_served, other) for other in referenced))
         neighbours = await _fetch_neighbours(work, fetched)
         for other in neighbours:
             await self._fetch_item_if_served(IssueRef(other.repository, other.number), other)
@@ -200,7 +200,7 @@ class PlanReader:
         # so read the comments where no body explains it.
         others = self._select_fetched(IssueRef(other.repository, other.number) for other in neighbours)
         unexplained = others - _find_related_items(item, work.state)
-        await work.way.run_import_jobs(*(partial(self._read_comments, other) for other in unexplained))
+        await work.way.run_import_tasks(*(partial(self._read_comments, other) for other in unexplained))
 
     async def _read_comments(self, item: IssueId) -> None:
         entries = self._entries_by_repo[item.repo]

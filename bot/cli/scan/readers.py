@@ -28,7 +28,7 @@ async def record_repository_readers(scanner: Scanner, repositories: Iterable[Fou
     private = [snapshot.id for snapshot in snapshots if snapshot.visibility is Visibility.PRIVATE]
     if not private:
         return
-    await scanner.run_import_jobs(*(partial(record_readers, repo) for repo in private))
+    await scanner.run_import_tasks(*(partial(record_readers, repo) for repo in private))
     revealed = find_revealed_texts(State(), scanner.state, scanner.context.history)
     for _, inbound in filter(None, revealed):
         await scanner.submit_inbound(inbound)

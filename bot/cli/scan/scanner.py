@@ -28,7 +28,7 @@ from bot.orchestrator.sync.import_differences import fetch_item_or_log_removal
 from bot.orchestrator.sync.import_entries import ImportEntryWriter
 from bot.orchestrator.sync.import_pages import Importer, ListProgress
 from bot.orchestrator.sync.part_titles import log_part_matches_of_all_plans
-from bot.orchestrator.sync.repository_import import ImportJob, RepositoryImport, build_import_source
+from bot.orchestrator.sync.repository_import import ImportTask, RepositoryImport, build_import_source
 from bot.record.inbound import Actor, Inbound, RepositoryChange, RepositoryChanged, RepositorySnapshot
 from bot.record.payload import ConfigFilesRead, PolicyAdopted, Received, UnparkChoice, Unparked
 from bot.record.policy import OWNER_CONFIG_REPOSITORY, ConfigFileLocation, FileKind, Policy
@@ -81,9 +81,9 @@ class Scanner:
         """Return True: a scan always goes on without a list that GitHub refuses."""
         return True
 
-    async def run_import_jobs(self, *jobs: ImportJob) -> None:
-        """Run ``jobs`` concurrently. If one fails, its error is raised after the others have logged what they read."""
-        for result in await asyncio.gather(*(job() for job in jobs), return_exceptions=True):
+    async def run_import_tasks(self, *tasks: ImportTask) -> None:
+        """Run ``tasks`` concurrently. If one fails, its error is raised after the others have logged what they read."""
+        for result in await asyncio.gather(*(task() for task in tasks), return_exceptions=True):
             if isinstance(result, BaseException):
                 raise result
 
@@ -184,7 +184,7 @@ class Scanner:
         visible_repos = {
             repo for repo in sorted({item.repo for item in outside}) if await self._check_still_visible(repo)
         }
-        await self.run_import_jobs(
+        await self.run_import_tasks(
             *(partial(self._refresh_item, item) for item in outside if item.repo in visible_repos)
         )
         await log_part_matches_of_all_plans(self.context)
@@ -238,7 +238,7 @@ class Scanner:
             traits[repo] = updater.RepositoryTraits(found.default_branch, is_fork=found.candidate.fork)
         cache = manifests.ManifestCache(self.context, self.send, has_graphql=False)
         for _, step in updater.UseUpdater(self.context, cache, traits).iter_steps():
-            await self.run_import_jobs(step)
+            await self.run_import_tasks(step)
 
     async def record_scan_end(self, entries: ImportEntryWriter, complete: Instant, plans: Iterable[int] = ()) -> None:
         """Log how far a repository has been read, and which authors are trusted so that an agent may see
@@ -311,7 +311,7 @@ class Scanner:
                 await step(importer)
             self.steps_done += 1
 
-        await self.run_import_jobs(*(partial(run_step, importer) for importer in importers))
+        await self.run_import_tasks(*(partial(run_step, importer) for importer in importers))
 
     async def _import_items(self, importer: Importer) -> None:
         """Do the first step of an import: list the repository's items, and read its configuration files if

@@ -139,7 +139,7 @@ class ScanSession:
             if target.number
         ]
         self.plans = await PlanReader(scanner).read_plans(refs)
-        await scanner.run_import_jobs(*(partial(scanner.record_plan_files, repo) for repo in self.repos))
+        await scanner.run_import_tasks(*(partial(scanner.record_plan_files, repo) for repo in self.repos))
         if self.reads_manifests:
             await scanner.record_uses(self.repos)
 

@@ -81,7 +81,7 @@ class DraftSourceReader(PlanReader):
             elif entries := await self._prepare_repository(name):
                 self.lists.append(ItemList(entries, listing.build_newest_items_call(entries.work.installation, name)))
         await self._list_newest_items()
-        await scanner.run_import_jobs(*(partial(_read_relations, item_list) for item_list in self.lists))
+        await scanner.run_import_tasks(*(partial(_read_relations, item_list) for item_list in self.lists))
         await self.read_plans([IssueRef(plan.repository, plan.number)])
 
     async def _find_named_repositories(self, home: Found, plan: FetchedItem) -> Sequence[Found]:

@@ -10,7 +10,7 @@ from bot.cli.output.formatting import collapse_whitespace
 from bot.config.variables import NO_AGENT
 from bot.features.agents.claims.barriers import list_agent_issues
 from bot.record.reverts import REVERT_PROFILE
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.profiles import AgentLaunchProfile, list_user_profile_names, load_profile, load_profiles
 from bot.runner.git.program import check_git_version
 from bot.state.views import get_issue_ref
@@ -36,7 +36,7 @@ def _is_installed(profile: AgentLaunchProfile, environment: Mapping[str, str]) -
 def check_agent_program(profile: AgentLaunchProfile, environment: Mapping[str, str]) -> None:
     """Raise Misconfigured if the program that ``profile`` starts cannot be found."""
     null_path = Path(os.devnull)
-    job = LaunchJob(
+    job = LaunchSpec(
         profile=profile,
         repository="",
         workspace=null_path,

@@ -14,7 +14,7 @@ from bot.basics.errors import Outage
 from bot.basics.vocabulary import InstallationId, IssueId, RepoId, RepoName
 from bot.dashboard.page import BotParts
 from bot.dashboard.review.folding import AttributeRule, has_generated_header, parse_attribute_rules
-from bot.dashboard.threads import SharedJobs
+from bot.dashboard.threads import SharedTasks
 from bot.features.pulls.merging.guards.check_summary import fetch_check_summary
 from bot.features.pulls.merging.request.arguments import CheckSummary
 from bot.github.files.comparison import (
@@ -91,7 +91,7 @@ class DiffFetcher:
     def __init__(self, parts: BotParts) -> None:
         self._parts = parts
         self._cache = BoundedCache[Hashable, Any](MAX_CACHED_BYTES, _estimate_bytes)
-        self._jobs = SharedJobs[Any](max_concurrent=4)
+        self._shared_tasks = SharedTasks[Any](max_concurrent=4)
 
     async def fetch_branch(self, pull: IssueId) -> BranchChanges:
         """Fetch what a merge of ``pull`` would bring now."""
@@ -166,7 +166,7 @@ class DiffFetcher:
             return result
 
         if key not in self._cache:
-            return cast("Result", await self._jobs.run(key, fetch_and_cache))
+            return cast("Result", await self._shared_tasks.run(key, fetch_and_cache))
         return cast("Result", self._cache.get_and_renew(key))
 
     async def _fetch_base_and_head(self, pull: IssueId) -> PullCommitRange:

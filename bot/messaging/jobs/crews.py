@@ -13,7 +13,7 @@ from bot.basics.errors import Misconfigured
 from bot.basics.record import Record
 from bot.basics.vocabulary import DraftId
 from bot.crews import due_steps, strict_json
-from bot.crews.port import Crews, Finished, Job, Step
+from bot.crews.port import CrewRequest, Crews, Finished, Step
 from bot.crews.proposal import LookupQuestion
 from bot.crews.run_budget import NO_LIMIT_THRESHOLD_MICROS
 from bot.crews.settings import ModelSettings
@@ -55,7 +55,7 @@ class _CrewProgress(Record):
 class _CrewRunHandler(Struct):
     """The bot's side of a queued crew run: it gives workers their input, and validates and keeps their progress."""
 
-    job: Job
+    job: CrewRequest
     """The job with the steps that are done, so that the next attempt repeats no step."""
     on_step: Callable[[Step], None]
     """Is called with each new valid step."""
@@ -126,7 +126,7 @@ class QueuedCrews(Record):
     dispatcher: JobDispatcher
     state: Callable[[], State]
 
-    async def run(self, job: Job, stepped: Callable[[Step], None]) -> Finished:
+    async def run(self, job: CrewRequest, stepped: Callable[[Step], None]) -> Finished:
         handler = _CrewRunHandler(replace(job, done=due_steps.select_resumable_steps(job.done, job.brief)), stepped)
         if due_steps.has_steps_left(handler.job.done, job.brief):
             priority = queue.JobPriority.LOW if job.automatic else queue.JobPriority.HIGH
@@ -144,10 +144,10 @@ class QueuedCrews(Record):
         """Do nothing, since the workers close their own crews."""
 
 
-def _parse_job(job_input: str) -> Job:
+def _parse_job(job_input: str) -> CrewRequest:
     crew_input = from_plain(_CrewInput, json.loads(job_input))
     done = tuple(map(strict_json.parse_step, crew_input.done))
-    return Job(crew_input.draft, strict_json.parse_brief(crew_input.brief), done, crew_input.allowance)
+    return CrewRequest(crew_input.draft, strict_json.parse_brief(crew_input.brief), done, crew_input.allowance)
 
 
 def build_crew_performer(crews: Crews, model: ModelSettings) -> JobPerformer:

@@ -31,7 +31,7 @@ from bot.orchestrator.sync.import_differences import log_removed_items_and_comme
 from bot.orchestrator.sync.import_entries import ImportEntryWriter
 from bot.orchestrator.sync.import_pulls import PullImporter
 from bot.orchestrator.sync.import_relations import RelationImporter
-from bot.orchestrator.sync.repository_import import ImportedInbound, ImportJob, RepositoryImport
+from bot.orchestrator.sync.repository_import import ImportedInbound, ImportTask, RepositoryImport
 from bot.record.import_pages import ImportProgressAfterPage, Query
 from bot.record.inbound import ImportEnded
 from bot.state import imports
@@ -102,7 +102,7 @@ class Importer:
         if ITEM_LIST_NAME in lists.read:
             if lists.followed is None:
                 await self._sync_relations_and_deletions()
-            await repo_import.way.run_import_jobs(self._import_bodies, *self._build_remaining_list_jobs())
+            await repo_import.way.run_import_tasks(self._import_bodies, *self._build_remaining_list_tasks())
         if lists.followed != lists.read:
             await self.entry_writer.reread_texts_with_unknown_rights()
             await PullImporter(self.entry_writer, partial(self._parse_page, PULLS)).run()
@@ -163,8 +163,8 @@ class Importer:
                 await self.entry_writer.log_bodies(self.lists.bodies)
             self.lists.read.add(BODIES)
 
-    def _build_remaining_list_jobs(self) -> list[ImportJob]:
-        """Return the jobs that import comments, review comments and pull requests, for the lists that can be non-empty.
+    def _build_remaining_list_tasks(self) -> list[ImportTask]:
+        """Return the tasks that import comments, review comments and pull requests, for the lists that can have any.
 
         A scan writes no checks, so it does not need the head commits of pull requests.
         """
@@ -172,17 +172,17 @@ class Importer:
         entry_writer = self.entry_writer
         items = [item for item in repo_import.state.items.values() if item.id.repo == repo_import.repo]
         call_arguments = (repo_import.installation, repo_import.repository.snapshot.name)
-        jobs = list[ImportJob]()
+        tasks = list[ImportTask]()
         if items:
-            jobs.append(
+            tasks.append(
                 partial(self._import_comments, COMMENTS, listing.build_repository_comments_call(*call_arguments))
             )
         if any(item.kind is ItemKind.PULL_REQUEST for item in items):
-            jobs.append(
+            tasks.append(
                 partial(self._import_comments, REVIEW_COMMENTS, listing.build_review_comments_call(*call_arguments))
             )
         if not repo_import.is_scan and any(item.is_open_pull for item in items):
-            jobs.append(
+            tasks.append(
                 partial(
                     self._import_list,
                     PULLS,
@@ -190,7 +190,7 @@ class Importer:
                     entry_writer.log_pull_heads,
                 )
             )
-        return jobs
+        return tasks
 
     async def _import_comments(self, list_name: str, first_call: Call) -> None:
         """Import a list of comments, or only those that changed if this import reads only changes."""
@@ -242,7 +242,7 @@ class Importer:
                 return
             next_call = reader.build_next_page_call(later_page_call, outcome)
             step = ImportProgressAfterPage(list_name, next_call.query if next_call else None)
-            await repo_import.way.run_import_jobs(partial(handle_page, page, step), partial(fetch_page, next_call))
+            await repo_import.way.run_import_tasks(partial(handle_page, page, step), partial(fetch_page, next_call))
         self.lists.read.add(list_name)
         self.lists.unread.pop(list_name, None)
 

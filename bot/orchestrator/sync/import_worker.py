@@ -17,7 +17,7 @@ from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.failures import park_failed_work
 from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.sync.import_pages import Importer, ListProgress
-from bot.orchestrator.sync.repository_import import IMPORT_CAUSE_PREFIX, ImportJob, RepositoryImport
+from bot.orchestrator.sync.repository_import import IMPORT_CAUSE_PREFIX, ImportTask, RepositoryImport
 from bot.record.inbound import Inbound, InstallationChanged, ItemDeleted, ItemTransferred, RepositorySnapshot
 from bot.state.backlog import format_import_name
 from bot.state.imports import ITEM_LIST_NAME
@@ -102,10 +102,10 @@ class _RunningImport:
         await self.yield_to_other_work()
         return outcome
 
-    async def run_import_jobs(self, *jobs: ImportJob) -> None:
-        """Run ``jobs`` one after another, since GitHub asks Apps not to send concurrent requests."""
-        for job in jobs:
-            await job()
+    async def run_import_tasks(self, *tasks: ImportTask) -> None:
+        """Run ``tasks`` one after another, since GitHub asks Apps not to send concurrent requests."""
+        for task in tasks:
+            await task()
 
     async def prefetch_named_repositories(self, home: RepositorySnapshot, texts: Iterable[str]) -> None:
         """Do nothing, since the survey has already found all repositories that ``texts`` may name."""

@@ -36,7 +36,7 @@ MAX_BATCH_CHARACTERS = 200_000
 
 The reason is that a PBFT group refuses an entry of 4 MiB.
 """
-ImportJob = Callable[[], Awaitable[None]]
+ImportTask = Callable[[], Awaitable[None]]
 
 
 class ImportPacing(Protocol):
@@ -47,8 +47,8 @@ class ImportPacing(Protocol):
     async def yield_to_other_work(self) -> None:
         """Wait while many other causes are undecided."""
 
-    async def run_import_jobs(self, *jobs: ImportJob) -> None:
-        """Run all ``jobs``, either in their order or concurrently."""
+    async def run_import_tasks(self, *tasks: ImportTask) -> None:
+        """Run all ``tasks``, either in their order or concurrently."""
 
     async def prefetch_named_repositories(self, home: RepositorySnapshot, texts: Iterable[str]) -> None:
         """Fetch the repositories that ``texts`` may name. It is called before these texts of ``home`` are

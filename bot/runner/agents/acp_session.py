@@ -14,7 +14,7 @@ import acp
 from acp import schema
 
 from bot.basics.nested import get_nested_value
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.output import ExitKind, classify_error, parse_json_event
 from bot.system.places import find_command
 from bot.system.tasks import cancel_and_wait
@@ -62,7 +62,7 @@ class AcpSession:
             arguments = get_nested_value(message, "params", "update", "rawInput")
             self._has_background_call |= any(get_nested_value(arguments, key) is True for key in _BACKGROUND_ARGUMENTS)
 
-    async def run_turn(self, job: LaunchJob, prompt: str) -> tuple[ExitKind | None, str]:
+    async def run_turn(self, launch_spec: LaunchSpec, prompt: str) -> tuple[ExitKind | None, str]:
         """Send ``prompt`` in a new session, and return how the turn ended together with a message for the log.
 
         An agent that has put a command into the background is reminded to finish its work.
@@ -73,7 +73,7 @@ class AcpSession:
             version = (await agent.initialize(acp.PROTOCOL_VERSION)).protocol_version
             if version != acp.PROTOCOL_VERSION:
                 return "crashed", f"it speaks ACP {version}, and ecos {acp.PROTOCOL_VERSION}"
-            created = await agent.new_session(str(job.workspace), mcp_servers=[*_list_mcp_servers(job)])
+            created = await agent.new_session(str(launch_spec.workspace), mcp_servers=[*_list_mcp_servers(launch_spec)])
             session = created.session_id
             self.has_sent_prompt = True
             # OpenCode 2 tells its model to end the turn and be resumed. It then goes on unseen, so waiting cannot help.
@@ -131,17 +131,17 @@ class AcpSession:
         """Do nothing, since the caller ends the agent's process."""
 
 
-def _list_mcp_servers(job: LaunchJob) -> list[schema.McpServerStdio]:
-    """List ecos as an MCP server, if the job has a token for it. Every agent must support a server on stdio."""
-    if "ECOS_TOKEN" not in job.variables:
+def _list_mcp_servers(launch_spec: LaunchSpec) -> list[schema.McpServerStdio]:
+    """List ecos as an MCP server, if the launch has a token for it. Every agent must support a server on stdio."""
+    if "ECOS_TOKEN" not in launch_spec.variables:
         return []
-    if Path(job.profile.command[0]).stem == "goose":
+    if Path(launch_spec.profile.command[0]).stem == "goose":
         return []  # A server would replace all its own tools, the shell and the editor included.
     program = ALTERNATIVE_PROGRAM_NAME
-    if not job.profile.wrapper:  # In a container it has another path.
-        folders = os.get_exec_path(job.build_environment(agent=True))
+    if not launch_spec.profile.wrapper:  # In a container it has another path.
+        folders = os.get_exec_path(launch_spec.build_environment(agent=True))
         program = find_command(ALTERNATIVE_PROGRAM_NAME, folders) or ALTERNATIVE_PROGRAM_NAME
-    variables = [schema.EnvVariable(name=name, value=text) for name, text in job.variables.items()]
+    variables = [schema.EnvVariable(name=name, value=text) for name, text in launch_spec.variables.items()]
     return [schema.McpServerStdio(name="ecos", command=program, args=["mcp"], env=variables)]
 
 

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from bot.record.proof import MAX_COMMAND_CHARS
 from bot.runner.agents.environment import select_base_variables
-from bot.runner.agents.launch import BubblewrapFailed, CannotStart, LaunchJob, ProgramHidden
+from bot.runner.agents.launch import BubblewrapFailed, CannotStart, LaunchSpec, ProgramHidden
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.agents.variables.gathering import gather_command_variables
 from bot.system.places import find_command, list_programs
@@ -17,32 +17,33 @@ from bot.toolchains.missing_programs import read_missing_program
 _FOLDERS_OF_PROGRAMS = ("bin", ".bin", "Scripts")
 
 
-def find_missing_program(job: LaunchJob, output: str) -> str:
-    """Return the program that a failed command of ``job`` lacks according to its ``output``, or "" if it lacks none.
+def find_missing_program(launch_spec: LaunchSpec, output: str) -> str:
+    """Return the program that a failed command lacks according to its ``output``, or "" if it lacks none.
 
     Raises ProgramHidden, since installing that one would not help.
     """
     program = read_missing_program(output)
-    job.refuse_hidden_program(program)
-    if not program or job.profile.has_wrapper:  # A wrapper has programs of its own.
+    launch_spec.refuse_hidden_program(program)
+    if not program or launch_spec.profile.has_wrapper:  # A wrapper has programs of its own.
         return program
-    return "" if find_command(program, os.get_exec_path(job.build_environment(agent=False))) else program
+    return "" if find_command(program, os.get_exec_path(launch_spec.build_environment(agent=False))) else program
 
 
-def name_missing_program(job: LaunchJob, error: CannotStart) -> str:
+def name_missing_program(launch_spec: LaunchSpec, error: CannotStart) -> str:
     """Return the program for whose lack a command cannot start, without its folder, since GitHub may show it."""
-    return "" if isinstance(error, ProgramHidden) else _name_program(job, error)
+    return "" if isinstance(error, ProgramHidden) else _name_program(launch_spec, error)
 
 
-def explain_bubblewrap_fault(job: LaunchJob, error: CannotStart) -> str:
+def explain_bubblewrap_fault(launch_spec: LaunchSpec, error: CannotStart) -> str:
     """Return the clause that follows "cannot start" if bubblewrap is the cause. GitHub may show it."""
     if isinstance(error, ProgramHidden):
-        return f", since bubblewrap hides the program `{_name_program(job, error)}`, which `bubblewrap.read` can list"
+        program = _name_program(launch_spec, error)
+        return f", since bubblewrap hides the program `{program}`, which `bubblewrap.read` can list"
     return ", since bubblewrap does not start" if isinstance(error, BubblewrapFailed) else ""
 
 
-def _name_program(job: LaunchJob, error: CannotStart) -> str:
-    return job.secrets.mask(Path(error.program).name)[:MAX_COMMAND_CHARS]
+def _name_program(launch_spec: LaunchSpec, error: CannotStart) -> str:
+    return launch_spec.secrets.mask(Path(error.program).name)[:MAX_COMMAND_CHARS]
 
 
 def explain_hidden_programs(
@@ -66,9 +67,9 @@ def explain_hidden_programs(
         if (name, is_agent) in checked:
             continue
         checked.add((name, is_agent))
-        job = LaunchJob(profile, repository, nowhere, nowhere, nowhere, nowhere, environment)
+        launch_spec = LaunchSpec(profile, repository, nowhere, nowhere, nowhere, nowhere, environment)
         try:
-            job.refuse_hidden_program("".join(job.expand_command((name,))), agent=is_agent)
+            launch_spec.refuse_hidden_program("".join(launch_spec.expand_command((name,))), agent=is_agent)
         except ProgramHidden as error:
             yield str(error)
 

@@ -85,7 +85,7 @@ def format_proposed_command(command: ProjectCommand) -> str:
 
 
 @dataclass(frozen=True)
-class LaunchJob:
+class LaunchSpec:
     """Everything that is needed to start the programs of one attempt at an issue: agent, set-up and tests."""
 
     profile: AgentLaunchProfile
@@ -144,8 +144,8 @@ class LaunchJob:
         """The folder in which a program, or its wrapper, is started."""
         return self.workspace if self.profile.wrapper else self.workspace / self.subfolder
 
-    def prepare_for(self, command: ProjectCommand) -> LaunchJob:
-        """Return the job with the folder and the variables of ``command``."""
+    def prepare_for(self, command: ProjectCommand) -> LaunchSpec:
+        """Return the launch spec with the folder and the variables of ``command``."""
         return replace(self, subfolder=command.folder, command_variables=command.variables)
 
     @property
@@ -163,7 +163,7 @@ class LaunchJob:
 
     @property
     def secrets(self) -> SecretScanner:
-        """The secret values that must be masked in the output of this job."""
+        """The secret values that must be masked in the output of this launch."""
         tokens = (*self.tokens, *extract_secrets_from_variables(self.variables))
         return gather_secrets(self.profile, self.environment, tokens, self.public_words)
 
@@ -178,7 +178,7 @@ class LaunchJob:
 
     @property
     def id(self) -> str:
-        """The name that identifies this job's processes and container. It stays the same after a restart."""
+        """The name that identifies this launch's processes and container. It stays the same after a restart."""
         return f"ecos-{hashlib.sha256(os.fsencode(self.folder)).hexdigest()[:16]}"
 
     @property
@@ -301,8 +301,8 @@ class LaunchJob:
 
     def _list_program_folders(self, *, agent: bool) -> list[str]:
         # A script is not looked for on the PATH that its agent has for the tests.
-        job = replace(self, profile=replace(self.profile, predecessor=None)) if agent else self
-        return os.get_exec_path(job.build_environment(agent=False))
+        launch_spec = replace(self, profile=replace(self.profile, predecessor=None)) if agent else self
+        return os.get_exec_path(launch_spec.build_environment(agent=False))
 
     def _locate_program(self, name: str, folders: Sequence[str]) -> str:
         """Return the path of the program ``name``, in one of ``folders`` or in the repository. Raises CannotStart."""
@@ -355,7 +355,7 @@ class LaunchJob:
         return replace(user, written={name: self._expand_placeholders(text) for name, text in user.written.items()})
 
     def grant_variables(self, *, agent: bool) -> Grant:
-        """Return which of the user's variables the agent gets, or else the job's command."""
+        """Return which of the user's variables the agent gets, or else the launch's command."""
         recipient = Recipient(
             is_agent=agent, own_variables=dict(self.command_variables), runs_foreign_code=bool(self.withheld_variables)
         )

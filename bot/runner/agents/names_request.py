@@ -9,7 +9,7 @@ from copy import replace
 from dataclasses import dataclass
 from pathlib import Path
 
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.system.files import is_link, remove_file
 from bot.system.small_files import read_small_file
 from bot.toolchains.node.package_json import MANIFEST
@@ -95,40 +95,42 @@ class NamesRequest:
         return misses_own_report or bool(_WRITE_ERROR.search(output))
 
 
-def plan_request(job: LaunchJob, command: ProjectCommand) -> NamesRequest:
+def plan_request(launch_spec: LaunchSpec, command: ProjectCommand) -> NamesRequest:
     """Return how to run ``command`` so that it goes on after a failure, and names its tests. Raises CannotStart."""
-    folder = job.workspace / command.folder
+    folder = launch_spec.workspace / command.folder
     call = find_suite_call(command.words, _read_settings(folder / MANIFEST))
     report_format = call.reader.report
     path = None
     given_path = ""
-    if report_format and not _has_own_report(job, command, call, report_format):
+    if report_format and not _has_own_report(launch_spec, command, call, report_format):
         # With a new name for each run, no earlier run can have left the file.
         name = f"ecos-report-{secrets.token_hex(8)}{report_format.suffix}"
-        git_folder = job.workspace / ".git"
+        git_folder = launch_spec.workspace / ".git"
         if not call.is_hidden and git_folder.is_dir():
             # This path has no blank for a batch file to split, and is right inside each wrapper.
             path = git_folder / name
             given_path = Path(os.path.relpath(path.resolve(), folder.resolve())).as_posix()
-        elif _can_write_to_files_folder(job):
-            path = job.agent_files_folder / name
+        elif _can_write_to_files_folder(launch_spec):
+            path = launch_spec.agent_files_folder / name
             given_path = str(path)
     return NamesRequest(call.build_words(given_path), call, call.build_variables(given_path), path, folder)
 
 
-def _has_own_report(job: LaunchJob, command: ProjectCommand, call: SuiteCall, report_format: ReportFormat) -> bool:
+def _has_own_report(
+    launch_spec: LaunchSpec, command: ProjectCommand, call: SuiteCall, report_format: ReportFormat
+) -> bool:
     """Return whether the project asks for a report itself, which a later step may need, or forbids one."""
-    variables = job.prepare_for(command).build_environment(agent=False)
+    variables = launch_spec.prepare_for(command).build_environment(agent=False)
     texts = [*call.words, *call.arguments, variables.get(call.reader.options_variable, "")]
-    for folder in {job.workspace, job.workspace / command.folder}:
+    for folder in {launch_spec.workspace, launch_spec.workspace / command.folder}:
         texts += (_read_settings(folder / name) for name in report_format.settings_files)
     return any(re.search(report_format.own_report_pattern, text) for text in texts)
 
 
-def _can_write_to_files_folder(job: LaunchJob) -> bool:
-    wrapper = job.profile.wrapper
+def _can_write_to_files_folder(launch_spec: LaunchSpec) -> bool:
+    wrapper = launch_spec.profile.wrapper
     is_shared = not wrapper or any("{files}" in word for word in wrapper)
-    return is_shared and not _EXPANDED_CHARACTERS.search(str(job.agent_files_folder))
+    return is_shared and not _EXPANDED_CHARACTERS.search(str(launch_spec.agent_files_folder))
 
 
 def _read_settings(path: Path) -> str:

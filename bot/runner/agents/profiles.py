@@ -133,7 +133,7 @@ class AgentLaunchProfile:
         return "{workspace}" in words and "{sibling}" not in words
 
     def without_steps(self) -> AgentLaunchProfile:
-        """Return the profile without set-up and test commands, for a job that runs only the agent."""
+        """Return the profile without set-up and test commands, for a launch of only the agent."""
         return replace(self, setup=(), test=(), repositories={}, accepted={}, predecessor=None)
 
     def with_accepted(self, accepted: Mapping[str, RepositorySteps]) -> AgentLaunchProfile:

@@ -5,7 +5,7 @@ from copy import replace
 from dataclasses import dataclass
 from functools import partial
 
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.log import TAIL_CHARACTERS, strip_control_characters
 from bot.runner.agents.names_request import NamesRequest, plan_request
 from bot.runner.agents.suite_output import SuiteOutput, hide_secrets_and_folder
@@ -30,30 +30,30 @@ class SuiteCommandEnding:
     """What the command wrote, without its wrapper, its folder and secrets."""
 
 
-async def run_test_command(job: LaunchJob, command: ProjectCommand) -> SuiteCommandEnding:
+async def run_test_command(launch_spec: LaunchSpec, command: ProjectCommand) -> SuiteCommandEnding:
     """Run ``command`` with the options that make it report its tests. Raises CannotStart and OSError."""
-    request = await asyncio.to_thread(plan_request, job, command)
-    ended = await _run_request(job, command, request)
+    request = await asyncio.to_thread(plan_request, launch_spec, command)
+    ended = await _run_request(launch_spec, command, request)
     if ended.ending.kind == "crashed" and request.may_have_caused(ended.output, ended.report):
-        ended = await _run_request(job, command, NamesRequest(command.words))
+        ended = await _run_request(launch_spec, command, NamesRequest(command.words))
     return ended
 
 
-async def _run_request(job: LaunchJob, command: ProjectCommand, request: NamesRequest) -> SuiteCommandEnding:
+async def _run_request(launch_spec: LaunchSpec, command: ProjectCommand, request: NamesRequest) -> SuiteCommandEnding:
     output = SuiteOutput()
-    asking_job = replace(job, added_options=request.added_options)
+    asking_spec = replace(launch_spec, added_options=request.added_options)
     try:
-        ending = await run_commands(asking_job, "the test command", (replace(command, words=request.words),), output)
-        return await asyncio.to_thread(_read_ending, job, replace(ending, command=command), output, request)
+        ending = await run_commands(asking_spec, "the test command", (replace(command, words=request.words),), output)
+        return await asyncio.to_thread(_read_ending, launch_spec, replace(ending, command=command), output, request)
     finally:
         request.remove_report()
 
 
 def _read_ending(
-    job: LaunchJob, ending: ProgramEnding, output: SuiteOutput, request: NamesRequest
+    launch_spec: LaunchSpec, ending: ProgramEnding, output: SuiteOutput, request: NamesRequest
 ) -> SuiteCommandEnding:
     command = ending.command
-    text = output.read_text(job)
+    text = output.read_text(launch_spec)
     report = read_test_output(
         text,
         command.words,
@@ -63,7 +63,7 @@ def _read_ending(
     )
     if ending.kind == "crashed" and output.is_complete and report == RunReport():
         report = read_type_errors(text)
-    report = tidy_names(report, command.folder, partial(_clean_names, job))
+    report = tidy_names(report, command.folder, partial(_clean_names, launch_spec))
     if _was_killed(ending):
         report = replace(report, has_names=False)
     if (shortened := request.shorten_output(text)) != text:
@@ -73,10 +73,10 @@ def _read_ending(
     return SuiteCommandEnding(ending, report, shortened)
 
 
-def _clean_names(job: LaunchJob, names: str) -> str:
+def _clean_names(launch_spec: LaunchSpec, names: str) -> str:
     """Clean names that NUL separates as the output is cleaned."""
     printable = (name if name.isprintable() else strip_control_characters(name) for name in names.split("\0"))
-    return hide_secrets_and_folder(job, "\0".join(printable))
+    return hide_secrets_and_folder(launch_spec, "\0".join(printable))
 
 
 def _was_killed(ending: ProgramEnding) -> bool:

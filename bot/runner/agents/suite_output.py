@@ -3,7 +3,7 @@
 from collections import deque
 from collections.abc import Sequence
 
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.log import strip_control_characters
 
 MAX_OUTPUT_CHARACTERS = 5_000_000
@@ -25,19 +25,21 @@ class SuiteOutput:
             self._characters -= len(self._lines.popleft()) + 1
             self.is_complete = False
 
-    def read_text(self, job: LaunchJob) -> str:
-        """Return the output without the secrets and the folder of ``job``."""
-        return hide_secrets_and_folder(job, strip_control_characters("".join(f"{line}\n" for line in self._lines)))
+    def read_text(self, launch_spec: LaunchSpec) -> str:
+        """Return the output without the secrets and the folder of ``launch_spec``."""
+        return hide_secrets_and_folder(
+            launch_spec, strip_control_characters("".join(f"{line}\n" for line in self._lines))
+        )
 
 
-def hide_secrets_and_folder(job: LaunchJob, text: str) -> str:
-    """Return ``text`` with the secrets of ``job`` masked, and with a dot for the path of its workspace."""
+def hide_secrets_and_folder(launch_spec: LaunchSpec, text: str) -> str:
+    """Return ``text`` with the secrets of ``launch_spec`` masked, and with a dot for the path of its workspace."""
     spellings = set[str]()
-    for folder in (job.workspace.absolute(), job.workspace.resolve()):
+    for folder in (launch_spec.workspace.absolute(), launch_spec.workspace.resolve()):
         # TAP and the ids of pytest's parameters escape a path.
         escaped = str(folder).replace("\\", "\\\\"), str(folder).encode("unicode_escape").decode()
         spellings |= {str(folder), folder.as_posix(), folder.as_uri(), *escaped}
-    text = job.secrets.mask(text)
+    text = launch_spec.secrets.mask(text)
     for spelling in sorted(spellings, key=len, reverse=True):
         text = text.replace(spelling, ".")
     return text

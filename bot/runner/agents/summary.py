@@ -21,7 +21,7 @@ _MAX_SUMMARY_BYTES = 200_000
 class SummaryStore:
     """The files that hold the summary of the latest agent that worked on an issue.
 
-    ``folder`` is the folder of the issue's ``LaunchJob``.
+    ``folder`` is the folder of the issue's ``LaunchSpec``.
     """
 
     def __init__(self, folder: Path) -> None:

@@ -24,7 +24,7 @@ from bot.runner.agents.launch import (
     FAILED_OUTPUT_NAME,
     BubblewrapFailed,
     CannotStart,
-    LaunchJob,
+    LaunchSpec,
     ProgramNotInWorkspace,
     format_command,
 )
@@ -116,43 +116,47 @@ def find_reason_to_stop(
     return None
 
 
-async def run_agent(job: LaunchJob, prompt: str, progress: ProgramProgress) -> ProgramEnding:
-    """Run the job's agent with ``prompt``, save its final message, and return how it ended.
+async def run_agent(launch_spec: LaunchSpec, prompt: str, progress: ProgramProgress) -> ProgramEnding:
+    """Run the launch's agent with ``prompt``, save its final message, and return how it ended.
 
     The programs of the test commands are looked up first, so that no money is spent on work that this machine
     could not test.
     """
-    job.refuse_lost_sources(agent=True)
-    for command in job.profile.test_commands_for(job.repository):
-        if job.is_unproven(command):
+    launch_spec.refuse_lost_sources(agent=True)
+    for command in launch_spec.profile.test_commands_for(launch_spec.repository):
+        if launch_spec.is_unproven(command):
             continue
         with suppress(ProgramNotInWorkspace):  # the agent may write it
-            command_job = job.prepare_for(command)
-            command_job.resolve_program(command_job.wrap_command(command.words))
-    await end_leftover_processes(job)
+            command_spec = launch_spec.prepare_for(command)
+            command_spec.resolve_program(command_spec.wrap_command(command.words))
+    await end_leftover_processes(launch_spec)
     with suppress(PermissionError):  # a container wrote there as root
-        remove_tree(job.agent_files_folder)
-    _prepare_job_folders(job)
+        remove_tree(launch_spec.agent_files_folder)
+    _prepare_private_folders(launch_spec)
     prompt_bytes = prompt.encode(errors="replace")
-    _write_agent_file(job.prompt_file, prompt_bytes)
-    if job.failed_output:
-        _write_agent_file(job.agent_files_folder / FAILED_OUTPUT_NAME, job.failed_output.read_bytes())
-    profile = job.profile
-    reader = (AcpUpdateReader if profile.acp else READERS_BY_FORMAT[profile.output])(job.agent_files_folder)
+    _write_agent_file(launch_spec.prompt_file, prompt_bytes)
+    if launch_spec.failed_output:
+        _write_agent_file(launch_spec.agent_files_folder / FAILED_OUTPUT_NAME, launch_spec.failed_output.read_bytes())
+    profile = launch_spec.profile
+    reader = (AcpUpdateReader if profile.acp else READERS_BY_FORMAT[profile.output])(launch_spec.agent_files_folder)
     run = _SupervisedProgram(
-        job, "the script" if profile.script else "the agent", job.build_agent_command(), reader, progress
+        launch_spec,
+        "the script" if profile.script else "the agent",
+        launch_spec.build_agent_command(),
+        reader,
+        progress,
     )
     run.max_silence_seconds = profile.silence
-    progress.most_dollars = None if job.dollars is None else progress.earlier_dollars + job.dollars
-    progress.most_seconds = None if job.minutes is None else progress.earlier_seconds + 60 * job.minutes
+    progress.most_dollars = None if launch_spec.dollars is None else progress.earlier_dollars + launch_spec.dollars
+    progress.most_seconds = None if launch_spec.minutes is None else progress.earlier_seconds + 60 * launch_spec.minutes
     progress.has_new_process = run.has_new_process
     progress.shows_tools = isinstance(reader, JsonEventReader)
     if profile.acp:
         run.session = await asyncio.to_thread(_create_acp_session, run.process.write)
         ending = await run.run(lambda: run.run_acp_turn(prompt_bytes.decode()))
     else:
-        ending = await run.run(lambda: run.wait_for_exit(prompt_bytes if job.reads_prompt_from_stdin else b""))
-    SummaryStore(job.folder).save_message(job.secrets.mask(reader.find_summary()))
+        ending = await run.run(lambda: run.wait_for_exit(prompt_bytes if launch_spec.reads_prompt_from_stdin else b""))
+    SummaryStore(launch_spec.folder).save_message(launch_spec.secrets.mask(reader.find_summary()))
     return replace(ending, exit_code=run.process.returncode)
 
 
@@ -167,30 +171,30 @@ def _create_acp_session(write: Callable[[bytes], None]) -> AcpSession:
 
 
 async def run_commands(
-    job: LaunchJob, name: str, commands: tuple[ProjectCommand, ...], output: SuiteOutput | None = None
+    launch_spec: LaunchSpec, name: str, commands: tuple[ProjectCommand, ...], output: SuiteOutput | None = None
 ) -> ProgramEnding:
     """Run ``commands`` in order until one fails, and return the last ending. ``name`` names them in messages."""
     ending = ProgramEnding("exited")
     for command in commands:
-        await end_leftover_processes(job)
-        _prepare_job_folders(job)
-        progress = ProgramProgress(most_seconds=job.profile.timeout)
-        command_job = job.prepare_for(command)
-        command_job.refuse_lost_sources(agent=False)
+        await end_leftover_processes(launch_spec)
+        _prepare_private_folders(launch_spec)
+        progress = ProgramProgress(most_seconds=launch_spec.profile.timeout)
+        command_spec = launch_spec.prepare_for(command)
+        command_spec.refuse_lost_sources(agent=False)
         # A test command may install too, as `uv run` and `cargo test` do.
-        if sources := ", ".join(command_job.grant_variables(agent=False).withheld_sources):
+        if sources := ", ".join(command_spec.grant_variables(agent=False).withheld_sources):
             reason = f"{name} is not run, since another person's commits do not get the password in {sources}"
-            add_to_log(job.log, f"--- {reason}")
+            add_to_log(launch_spec.log, f"--- {reason}")
             return ProgramEnding("crashed", reason, reason, command, printed=reason)
-        command_job.refuse_hidden_installer_settings(command.words)
+        command_spec.refuse_hidden_installer_settings(command.words)
         try:
-            if not (job.workspace / command.folder).is_dir():
+            if not (launch_spec.workspace / command.folder).is_dir():
                 raise ProgramNotInWorkspace(f"the repository has no folder {command.folder}")
-            run = _SupervisedProgram(command_job, name, command_job.wrap_command(command.words), None, progress)
+            run = _SupervisedProgram(command_spec, name, command_spec.wrap_command(command.words), None, progress)
         except ProgramNotInWorkspace as error:
             return ProgramEnding("crashed", f"{name} cannot start: {error}", str(error), command, printed=str(error))
         run.suite_output = output
-        run.label = command_job.format_for_people(replace(command, words=command_job.expand_command(command.words)))
+        run.label = command_spec.format_for_people(replace(command, words=command_spec.expand_command(command.words)))
         ending = await run.run(run.wait_for_exit)
         ending = replace(ending, command=command, exit_code=run.process.returncode)
         if ending.kind != "exited":
@@ -198,33 +202,35 @@ async def run_commands(
     return ending
 
 
-async def end_leftover_processes(job: LaunchJob) -> None:
+async def end_leftover_processes(launch_spec: LaunchSpec) -> None:
     """End the processes that still run for this issue because an earlier runner was killed."""
-    if (job.folder / "running").exists():
-        await kill_marked_trees(job.id)
-        await _run_cleanup_command(job)
-        remove_file(job.folder / "running")
+    if (launch_spec.folder / "running").exists():
+        await kill_marked_trees(launch_spec.id)
+        await _run_cleanup_command(launch_spec)
+        remove_file(launch_spec.folder / "running")
 
 
-async def _run_cleanup_command(job: LaunchJob) -> None:
-    """Run the profile's clean-up command, if it has one, to stop the job's container.
+async def _run_cleanup_command(launch_spec: LaunchSpec) -> None:
+    """Run the profile's clean-up command, if it has one, to stop the launch's container.
 
     A container is no child of the program that started it, so it needs a command of its own. The command
     fails if the container has already ended by itself, and that failure is ignored.
     """
-    if job.profile.cleanup:
+    if launch_spec.profile.cleanup:
         progress = ProgramProgress(most_seconds=_CLEANUP_TIMEOUT_SECONDS)
-        run = _SupervisedProgram(job, "the clean-up command", job.expand_command(job.profile.cleanup), None, progress)
+        run = _SupervisedProgram(
+            launch_spec, "the clean-up command", launch_spec.expand_command(launch_spec.profile.cleanup), None, progress
+        )
         run.is_cleanup = True
         await run.run(run.wait_for_exit)
 
 
-def _prepare_job_folders(job: LaunchJob) -> None:
-    """Create the job's private folders, and write the configuration that keeps ``gh`` signed out."""
-    for folder in (job.folder, job.agent_files_folder):
+def _prepare_private_folders(launch_spec: LaunchSpec) -> None:
+    """Create the launch's private folders, and write the configuration that keeps ``gh`` signed out."""
+    for folder in (launch_spec.folder, launch_spec.agent_files_folder):
         make_private_folder(folder)
     with suppress(PermissionError):  # a container wrote there as root, and it has no keyring
-        write_gh_config(job.agent_files_folder)
+        write_gh_config(launch_spec.agent_files_folder)
 
 
 async def _run_shielded(work: Coroutine[Any, Any, None]) -> None:
@@ -259,21 +265,28 @@ class _SupervisedProgram:
     suite_output: SuiteOutput | None = None
 
     def __init__(
-        self, job: LaunchJob, name: str, command: Command, reader: OutputReader | None, progress: ProgramProgress
+        self,
+        launch_spec: LaunchSpec,
+        name: str,
+        command: Command,
+        reader: OutputReader | None,
+        progress: ProgramProgress,
     ) -> None:
-        self._job = job
+        self._launch_spec = launch_spec
         self._name = name
         self._command = command
         self._progress = progress
         self._is_agent = reader is not None
-        self._reader = reader or OutputReader(job.agent_files_folder)
-        self._variables = job.build_environment(agent=self._is_agent)
-        whole_command = job.resolve_program(command, agent=self._is_agent)
-        self.process = ProcessTree(whole_command, self._variables, job.working_folder, errors=PIPE, mark=job.id)
+        self._reader = reader or OutputReader(launch_spec.agent_files_folder)
+        self._variables = launch_spec.build_environment(agent=self._is_agent)
+        whole_command = launch_spec.resolve_program(command, agent=self._is_agent)
+        self.process = ProcessTree(
+            whole_command, self._variables, launch_spec.working_folder, errors=PIPE, mark=launch_spec.id
+        )
         self._last_error_lines = deque[str](maxlen=30)
         self._has_printed = False
         self._silent_tool = ""
-        self._loop_watch = LoopWatch(job.workspace)
+        self._loop_watch = LoopWatch(launch_spec.workspace)
         self._reader_tasks: list[asyncio.Task[None]] = []
         self._started_at = self._last_alive_at = time.monotonic()
         self._was_stopped = True
@@ -284,12 +297,13 @@ class _SupervisedProgram:
 
         ``work`` talks to the program, and returns when the program is done.
         """
-        with closing(ProgramLog(self._job.log, self._job.secrets)) as self._log, self._show_activity():
-            record_log_sources(self._job.log, self._job.sources)
+        with closing(ProgramLog(self._launch_spec.log, self._launch_spec.secrets)) as self._log, self._show_activity():
+            record_log_sources(self._launch_spec.log, self._launch_spec.sources)
             self._log.append_text(
-                f"--- {self._name}: {format_command(ProjectCommand(self._command, self._job.subfolder))}", is_own=True
+                f"--- {self._name}: {format_command(ProjectCommand(self._command, self._launch_spec.subfolder))}",
+                is_own=True,
             )
-            (self._job.folder / "running").touch()
+            (self._launch_spec.folder / "running").touch()
             try:
                 await self._start_process()
                 ending = await self._watch_limits(asyncio.ensure_future(work()))
@@ -311,14 +325,14 @@ class _SupervisedProgram:
         )
 
     def _show_activity(self) -> AbstractContextManager[None]:
-        if self._is_agent and not self._job.profile.script:
+        if self._is_agent and not self._launch_spec.profile.script:
             return show_agent(self._progress)
-        label = self.label or (self._job.profile.name if self._is_agent else self._name)
+        label = self.label or (self._launch_spec.profile.name if self._is_agent else self._name)
         return show_command(strip_control_characters(label), self._progress)
 
     async def _start_process(self) -> None:
         if self.is_cleanup:
-            self.process.folder = self._job.folder  # the workspace may be gone
+            self.process.folder = self._launch_spec.folder  # the workspace may be gone
         try:
             await self.process.start()
         except OSError as error:
@@ -346,7 +360,7 @@ class _SupervisedProgram:
     async def run_acp_turn(self, prompt: str) -> None:
         """Send ``prompt`` over the Agent Client Protocol, and wait until the agent has ended its turn."""
         assert self.session
-        self._reader.end, description = await self.session.run_turn(self._job, prompt)
+        self._reader.end, description = await self.session.run_turn(self._launch_spec, prompt)
         self._log_texts([self._reader.flush_partial_line() or None])
         # The description of any other ending is the agent's error.
         is_own = self._reader.end == "exited"
@@ -393,8 +407,10 @@ class _SupervisedProgram:
 
     def _shorten_call(self, call: str) -> str:
         """Return the agent's words for a ``call`` as one short piece of code, without secrets or local paths."""
-        call = self._job.secrets.mask(strip_control_characters(call))
-        call = call.replace(str(self._job.workspace), ".").replace(str(self._job.workspace.parent), "..")
+        call = self._launch_spec.secrets.mask(strip_control_characters(call))
+        call = call.replace(str(self._launch_spec.workspace), ".").replace(
+            str(self._launch_spec.workspace.parent), ".."
+        )
         return " ".join(call.replace("`", "'").split())[:_MAX_CALL_CHARS]
 
     def _update_progress(self) -> None:
@@ -425,8 +441,8 @@ class _SupervisedProgram:
             self._progress.record_cost(self._reader.dollars or 0)
         self._log_texts([self._reader.flush_partial_line() or None])
         if not self.is_cleanup and (self._was_stopped or self.session or self.process.returncode):
-            await _run_cleanup_command(self._job)
-        remove_file(self._job.folder / "running")
+            await _run_cleanup_command(self._launch_spec)
+        remove_file(self._launch_spec.folder / "running")
 
     def _classify_exit(self) -> tuple[ExitKind, str]:
         """Return the kind and the description of the ending of a program that was done by itself.
@@ -435,7 +451,7 @@ class _SupervisedProgram:
         """
         exit_code = self.process.returncode
         reader = self._reader
-        profile = self._job.profile
+        profile = self._launch_spec.profile
         succeeded = not exit_code or (self._is_agent and exit_code in profile.success_codes)
         if reader.end and (reader.end != "exited" or succeeded or self.session):
             return reader.end, _EXIT_DESCRIPTIONS[reader.end]
@@ -453,11 +469,11 @@ class _SupervisedProgram:
 
     def _raise_wrapper_error(self, errors: str) -> None:
         """Raise CannotStart if the wrapper is why a program has failed that printed nothing but ``errors``."""
-        profile = self._job.profile
+        profile = self._launch_spec.profile
         if profile.bubblewrap and "bwrap: " in errors and "bwrap: execvp " not in errors:
-            raise BubblewrapFailed(profile.name, self._job.secrets.mask(explain_failed_start(errors)))
+            raise BubblewrapFailed(profile.name, self._launch_spec.secrets.mask(explain_failed_start(errors)))
         if self._is_agent:
-            self._job.refuse_hidden_program(read_missing_program(errors), agent=True)
+            self._launch_spec.refuse_hidden_program(read_missing_program(errors), agent=True)
         if "bwrap: " in errors if profile.bubblewrap else self.process.returncode in (125, 126, 127):
             raise CannotStart(
                 f"the wrapper of the profile {profile.name} could not start {self._name}: the issue's log "

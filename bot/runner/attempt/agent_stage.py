@@ -60,10 +60,10 @@ class AgentStage:
         self._blame = blame
         self._tester = tester
         self._judge = judge
-        self._job = claim.job
-        self._files = parts.folder.get_issue_files(claim.job.item)
-        self._summary = parts.get_agent_summary(claim.job)
-        self._refusals = Refusals(parts, claim.job)
+        self._spec = claim.spec
+        self._files = parts.folder.get_issue_files(claim.spec.item)
+        self._summary = parts.get_agent_summary(claim.spec)
+        self._refusals = Refusals(parts, claim.spec)
         self._withheld_names = ""
         """The local files and secret variables that the agent does without, as people see them."""
 
@@ -83,7 +83,7 @@ class AgentStage:
                 self._refusals.forget()
         if self._claim.stopped.done():
             return self._claim.stopped.result()
-        await self._parts.renew_publish_rules(self._job, workspace)  # The agent's sign-in may have renewed itself.
+        await self._parts.renew_publish_rules(self._spec, workspace)  # The agent's sign-in may have renewed itself.
         result = await self._judge_ending(workspace, context, agent_exit, commit_before)
         if self._refusals.calls and result.ending in _ENDINGS_THAT_A_REFUSAL_MAY_CAUSE:
             is_repeated = bool(earlier_refusals and agent_exit.refused_calls)
@@ -99,7 +99,7 @@ class AgentStage:
         calls = ", ".join(f"`{call}`" for call in self._refusals.calls)
         result = result._replace(detail=f"{result.detail}, and the agent was refused a permission: {calls}")
         is_stuck = result.ending is AgentAttemptEnding.NO_CHANGE or is_repeated or self._is_last_attempt
-        if self._job.has_fallback or not is_stuck:
+        if self._spec.has_fallback or not is_stuck:
             return result
         words = self._files.read_saved_attempt().last_words
         if not await self._ask_person(workspace, words, do_tests_fail=result.ending is AgentAttemptEnding.TESTS_FAILED):
@@ -126,19 +126,19 @@ class AgentStage:
     ) -> AttemptResult | None:
         """Return a result if the agent has replied or asked, or if it calls work finished that it has put aside."""
         has_finished = agent_exit.kind == "exited"
-        words = self._summary.read_text(self._job.repair_number)
+        words = self._summary.read_text(self._spec.repair_number)
         if clean_words := self._clean_words(workspace, words):
             add_to_log(self._files.log, f"--- its summary:\n{clean_words}")
             self._files.update_attempt(last_words=clean_words)
         if has_finished:
             if returned := await self._return_shelved_work(workspace, words):
                 return returned
-            if self._job.repair_number and workspace.get_intent(self._job.repair_number).title:
+            if self._spec.repair_number and workspace.get_intent(self._spec.repair_number).title:
                 await self._claim.ensure_still_valid()
-                words = f"{words}\n\n{await apply_lone_title(self._parts, self._job, workspace, context)}".strip()
+                words = f"{words}\n\n{await apply_lone_title(self._parts, self._spec, workspace, context)}".strip()
             if words and await self._has_left_remarks_unchanged(workspace):
                 return await self._accept_reply(workspace, context, agent_exit, words)
-        question = await find_question(words, self._job, workspace, has_finished=has_finished)
+        question = await find_question(words, self._spec, workspace, has_finished=has_finished)
         return _ASKED if question and await self._ask_person(workspace, question) else None
 
     async def _judge_changes(
@@ -167,7 +167,7 @@ class AgentStage:
         elif self._files.read_saved_attempt().misses_edit:
             detail = f"{agent_exit.detail}, so the work may not fit the edited issue or the new remark"
             return AttemptResult(AgentAttemptEnding.CRASHED, detail)
-        if changes.edited and self._parts.profile.test_commands_for(self._job.repository):
+        if changes.edited and self._parts.profile.test_commands_for(self._spec.repository):
             await self._claim.ensure_still_valid()  # After an edit or a remark, the tests would be in vain.
         result = await self._judge.judge_work(workspace, context, changes, may_merge=has_finished)
         if result.ending not in _ENDINGS_THAT_NEED_A_CHANGE:
@@ -175,17 +175,17 @@ class AgentStage:
         if agent_exit.kind == "crashed":
             detail = f"{agent_exit.detail}, and {result.detail}"
             return result._replace(ending=AgentAttemptEnding.CRASHED, detail=detail)
-        if is_idle and self._has_remarks and not self._summary.read_text(self._job.repair_number):
+        if is_idle and self._has_remarks and not self._summary.read_text(self._spec.repair_number):
             # Plain output has what tools printed, so it is never posted. The next prompt has this detail.
             result = result._replace(detail=f"{result.detail}, and no answer was in the summary's file or marks")
         return await self._give_up(workspace, result) if must_ask else result
 
     async def _give_up(self, workspace: Workspace, result: AttemptResult) -> AttemptResult:
         """Leave work that this agent does not change to the fallback, or else ask the person in the agent's words."""
-        if self._job.has_fallback:  # The bot hands the work over after this ending.
+        if self._spec.has_fallback:  # The bot hands the work over after this ending.
             return result._replace(ending=AgentAttemptEnding.NO_CHANGE)
         if words := self._files.read_saved_attempt().last_words:
-            note = _TEXTS[Language(self._job.language)].idle(
+            note = _TEXTS[Language(self._spec.language)].idle(
                 do_tests_fail=result.ending is AgentAttemptEnding.TESTS_FAILED
             )
             words = f"{words}\n\n{note}"
@@ -196,7 +196,7 @@ class AgentStage:
         if QUESTION_PREFIX in words and not self._has_remarks:
             return None  # The agent that gets the answer may still bring it back.
         # The last attempt uses up the return too, so that it costs no later remark a start.
-        if not await workspace.take_return_of_shelved_work(self._job.repair_number) or self._is_last_attempt:
+        if not await workspace.take_return_of_shelved_work(self._spec.repair_number) or self._is_last_attempt:
             return None
         await self._claim.ensure_still_valid()
         return AttemptResult(AgentAttemptEnding.REFUSED, "work was left in a git stash or on another branch")
@@ -204,34 +204,34 @@ class AgentStage:
     async def _ask_person(self, workspace: Workspace, words: str, *, do_tests_fail: bool = False) -> bool:
         """Post ``words`` as the agent's question, with what it was refused, and return whether they were posted."""
         words = self._refusals.add_note(words, do_tests_fail=do_tests_fail)
-        question = await add_unpublished_list(self._parts, self._job, workspace, words)
-        is_posted = await post_question(self._parts, self._job, workspace, question)
+        question = await add_unpublished_list(self._parts, self._spec, workspace, words)
+        is_posted = await post_question(self._parts, self._spec, workspace, question)
         if is_posted:
             self._files.update_attempt(was_idle=False, last_words="", refused_calls=())
         return is_posted
 
     def _clean_words(self, workspace: Workspace, words: str) -> str:
-        return sanitize_text(self._parts, self._job, workspace, words)[: runs.MAX_SUMMARY_CHARS]
+        return sanitize_text(self._parts, self._spec, workspace, words)[: runs.MAX_SUMMARY_CHARS]
 
     def _is_answer_of_model(self, agent_exit: supervise.ProgramEnding) -> bool:
         """Return whether the agent's words show by themselves that it has reached its model."""
         is_in_asked_form = self._is_in_asked_form(agent_exit)
-        return not may_be_outage(self._summary.read_text(self._job.repair_number), is_in_asked_form=is_in_asked_form)
+        return not may_be_outage(self._summary.read_text(self._spec.repair_number), is_in_asked_form=is_in_asked_form)
 
     def _has_finished_with_model(self, workspace: Workspace, agent_exit: supervise.ProgramEnding) -> bool:
         """Return whether the agent has reached its model and ended well, so that kept work counts as its own."""
         is_answer = self._is_answer_of_model(agent_exit)
         progress = self._claim.progress
         has_reached_model = is_answer or progress.has_called_tool or bool(progress.dollars)
-        job = self._parts.build_launch_job(self._job, workspace)
-        return has_reached_model and has_ended_well(agent_exit, job, is_answer_of_model=is_answer)
+        launch_spec = self._parts.build_launch_spec(self._spec, workspace)
+        return has_reached_model and has_ended_well(agent_exit, launch_spec, is_answer_of_model=is_answer)
 
     def _is_in_asked_form(self, agent_exit: supervise.ProgramEnding) -> bool:
         return self._summary.file.is_file() or SUMMARY_END_MARKER in agent_exit.output
 
     @property
     def _has_remarks(self) -> bool:
-        return not REMARK_REASONS.isdisjoint(self._job.needs_repair)
+        return not REMARK_REASONS.isdisjoint(self._spec.needs_repair)
 
     async def _has_left_remarks_unchanged(self, workspace: Workspace) -> bool:
         """Return whether this repair is for somebody's remark, and has nothing of an agent to publish."""
@@ -254,24 +254,24 @@ class AgentStage:
             must_ask = self._has_had_its_chances
             self._files.update_attempt(before="", was_idle=True)
             return await self._give_up(workspace, result) if must_ask else result
-        words = await add_unpublished_list(self._parts, self._job, workspace, self._refusals.add_note(words))
+        words = await add_unpublished_list(self._parts, self._spec, workspace, self._refusals.add_note(words))
         reply = self._clean_words(workspace, words)
         self._files.update_attempt(before="", misses_edit=False, reply=reply, refused_calls=())
-        self._summary.begin(self._job.repair_number)  # The reply must not become the summary of a merge too.
+        self._summary.begin(self._spec.repair_number)  # The reply must not become the summary of a merge too.
         return await self.finish_reply(workspace, context)
 
     async def finish_reply(self, workspace: Workspace, context: ContextReport) -> AttemptResult:
         """End the attempt of an agent that has replied. A merge of a newer base is published, as it may be the wish."""
         if workspace.merges_base:
             return await self._judge.judge_work(workspace, context, passed_before=True)
-        if self._job.is_persons_pull:  # Words mend no test.
+        if self._spec.is_persons_pull:  # Words mend no test.
             surroundings = await self._tester.place_surroundings(workspace)
             if failure := await self._tester.find_failure_of_persons_work(workspace, surroundings):
                 return failure
         self._claim.begin_stage("push", "ending")
         result = AttemptResult(AgentAttemptEnding.REPLIED, "the agent answered, and left the code unchanged")
         with suppress(Outage):  # A damaged workspace must not cost the words.
-            changes = await workspace.list_unpublished(get_earlier_unpublished(self._job))
+            changes = await workspace.list_unpublished(get_earlier_unpublished(self._spec))
             result = result._replace(unpublished=clean_record(changes, partial(self._clean_words, workspace)))
         return result
 
@@ -281,17 +281,17 @@ class AgentStage:
         """Run the agent, and return how it ended. Until it has finished, the saved state says that it was
         interrupted.
         """
-        self._summary.begin(self._job.repair_number, continues_work=workspace.has_unpublished_commit)
-        await record_task(self._job, workspace, context)
+        self._summary.begin(self._spec.repair_number, continues_work=workspace.has_unpublished_commit)
+        await record_task(self._spec, workspace, context)
         new_failures = await self._tester.describe_persons_faults(workspace, set_up.surroundings)
         kept_paths = await workspace.list_kept_paths()
         prompt = self._parts.build_prompt(
-            self._job,
+            self._spec,
             context,
             workspace.base,
             conflicts,
             set_up.surroundings.describe_for_agent(),
-            unpublished=await workspace.list_unpublished(get_earlier_unpublished(self._job)),
+            unpublished=await workspace.list_unpublished(get_earlier_unpublished(self._spec)),
             kept_work=KeptWork(workspace.start_commit, kept_paths) if kept_paths else None,
             old_failures=await self._tester.describe_old_failures(workspace),
             new_failures=new_failures,
@@ -303,21 +303,21 @@ class AgentStage:
             unpushed_turn=None,
             is_announced=False,
             before_mend=None,
-            text_digest=self._job.text_digest,
-            misses_edit=self._files.read_saved_attempt().is_outdated(self._job.text_digest),
+            text_digest=self._spec.text_digest,
+            misses_edit=self._files.read_saved_attempt().is_outdated(self._spec.text_digest),
         )
         self._claim.unpublished_work_path = str(workspace.path)
         self._claim.begin_stage("agent", "working")
-        job = set_up.job
-        withheld_variables = (f"${name}" for name in job.grant_variables(agent=True).withheld)
-        self._withheld_names = ", ".join((*job.withheld_files, *withheld_variables))
+        launch_spec = set_up.launch_spec
+        withheld_variables = (f"${name}" for name in launch_spec.grant_variables(agent=True).withheld)
+        self._withheld_names = ", ".join((*launch_spec.withheld_files, *withheld_variables))
         if self._withheld_names:
             add_to_log(self._files.log, f"--- the agent runs without {self._withheld_names}, {_WHY_WITHHELD}")
-        agent_exit = await run_agent_through_outages(job, prompt, self._claim.progress)
+        agent_exit = await run_agent_through_outages(launch_spec, prompt, self._claim.progress)
         self._files.update_attempt(error="" if agent_exit.kind == "exited" else agent_exit.detail)
-        if has_ended_well(agent_exit, job, is_answer_of_model=self._is_answer_of_model(agent_exit)):
+        if has_ended_well(agent_exit, launch_spec, is_answer_of_model=self._is_answer_of_model(agent_exit)):
             self._files.update_attempt(broke_off=False)  # Even without a change: it has found nothing left to do.
-        await record_summary(self._parts, self._job, workspace)
+        await record_summary(self._parts, self._spec, workspace)
         return agent_exit
 
     async def _detect_profile_fault(
@@ -326,16 +326,16 @@ class AgentStage:
         """Return a result if the agent has failed because of a fault of its profile, and None otherwise."""
         if not did_work:
             await self._claim.ensure_still_valid()  # It may have asked a question.
-        job = self._parts.build_launch_job(self._job, workspace)
+        launch_spec = self._parts.build_launch_spec(self._spec, workspace)
         progress = self._claim.progress
         if progress.most_seconds is not None:
-            job = replace(job, minutes=(progress.most_seconds - progress.alive) / 60)
-        if job.dollars is not None:
-            job = replace(job, dollars=job.dollars - (progress.dollars or 0))
+            launch_spec = replace(launch_spec, minutes=(progress.most_seconds - progress.alive) / 60)
+        if launch_spec.dollars is not None:
+            launch_spec = replace(launch_spec, dollars=launch_spec.dollars - (progress.dollars or 0))
         # Some agents exit normally in an outage. That must not count as having handled an edit of the issue.
         accepts_edit = agent_exit.kind == "exited" and self._files.read_saved_attempt().misses_edit
         fault = await self._blame.judge_agent(
-            job, agent_exit, did_work=did_work, is_decisive=is_decisive or self._is_last_attempt or accepts_edit
+            launch_spec, agent_exit, did_work=did_work, is_decisive=is_decisive or self._is_last_attempt or accepts_edit
         )
         if fault:  # The agent has not finished, even if it seemed to end well.
             self._files.update_attempt(last_words="", error=agent_exit.detail)
@@ -356,7 +356,7 @@ class AgentStage:
         That is also so if the agent reports no cost, since it is then charged the whole budget that the issue
         has left.
         """
-        return self._job.is_last or (self._claim.dollars_spent is None and self._job.dollars_left is not None)
+        return self._spec.is_last or (self._claim.dollars_spent is None and self._spec.dollars_left is not None)
 
     async def detect_unfinished_work(self, workspace: Workspace) -> AttemptResult | None:
         """Record whether the last agent left its work unfinished, and return a result if the next attempt
@@ -372,7 +372,7 @@ class AgentStage:
         else:
             broke_off = saved.broke_off and not has_changed
         self._files.update_attempt(before="", broke_off=broke_off)
-        is_for_fallback = self._job.has_fallback and (has_changed or saved.broke_off)
+        is_for_fallback = self._spec.has_fallback and (has_changed or saved.broke_off)
         if saved.error and (is_for_fallback or (has_changed and not self._is_last_attempt)):
             return AttemptResult(AgentAttemptEnding.CRASHED, f"{saved.error}, so the work may be unfinished")
         return None

@@ -22,7 +22,7 @@ class PlanBranchLock:
 
     async def acquire(self, workspace: Workspace) -> bool:
         """Wait for the lock unless it is held, and return whether this call took it. The claim is renewed meanwhile."""
-        joint = self._claim.job.joint
+        joint = self._claim.spec.joint
         if joint is None or self._is_held:
             return False
         activity = self._claim.activity

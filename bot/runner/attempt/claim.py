@@ -12,7 +12,7 @@ from bot.basics.errors import OperationFailed, Outage
 from bot.record.clients import AgentAttemptEnding
 from bot.runner.agents.activity import ActivityTracker
 from bot.runner.agents.cost_estimate import estimate_cost
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.progress import ProgramProgress
 from bot.runner.attempt.fingerprint_pages import FingerprintPages
 from bot.runner.attempt.transcript import TranscriptSender
@@ -43,16 +43,16 @@ GIVE_BACK_INTERVAL_SECONDS = 15
 _MENDING = "mending"
 
 
-def _compute_earlier_usage(job: runs.RunnerJob, saved: SavedAttempt) -> tuple[float, float | None]:
+def _compute_earlier_usage(spec: runs.AttemptSpec, saved: SavedAttempt) -> tuple[float, float | None]:
     """Return the seconds and dollars that the attempt had used before this runner took it.
 
     The saved state counts too, since the bot does not store each heartbeat.
     """
-    if saved.token != job.token:
-        return job.seconds, job.dollars
-    dollars = None if saved.dollars is None else max(job.dollars or 0, saved.dollars)
+    if saved.token != spec.token:
+        return spec.seconds, spec.dollars
+    dollars = None if saved.dollars is None else max(spec.dollars or 0, saved.dollars)
     unsaved_seconds = HEARTBEAT_INTERVAL_SECONDS if saved.stage == "agent" else 0  # so even the shortest run is charged
-    return max(job.seconds, saved.seconds + unsaved_seconds), dollars
+    return max(spec.seconds, saved.seconds + unsaved_seconds), dollars
 
 
 def _add_answer_to_detail(detail: str, answer: runs.EndResult) -> str:
@@ -74,17 +74,17 @@ class AttemptClaim:
     """
 
     def __init__(
-        self, parts: RunnerParts, slot: int, job: runs.RunnerJob, resize: Callable[[int | None], None]
+        self, parts: RunnerParts, slot: int, spec: runs.AttemptSpec, resize: Callable[[int | None], None]
     ) -> None:
-        self.job = job
+        self.spec = spec
         self.stage: Stage = "prepare"
         self.activity = "preparing"
         """What the attempt is doing now, as the table of slots shows it."""
         self.progress = ProgramProgress(self._on_agent_started)
         self.probe_progress = ProgramProgress()
         """The progress of the trivial task that tests the profile. Its time and cost count for this attempt."""
-        self.transcript = TranscriptSender(parts, job)
-        self.programs = ActivityTracker(job.item, self._report_notice)
+        self.transcript = TranscriptSender(parts, spec)
+        self.programs = ActivityTracker(spec.item, self._report_notice)
         self.is_publishing = False
         self.unpublished_work_path = ""
         """The path of the workspace once it may have unpublished work, and empty otherwise."""
@@ -93,13 +93,13 @@ class AttemptClaim:
         self._parts = parts
         self._slot = slot
         self._resize = resize
-        self._secrets = parts.gather_secrets(job)
+        self._secrets = parts.gather_secrets(spec)
         self._fingerprints = FingerprintPages(self._secrets)
-        self._files = parts.folder.get_issue_files(job.item)
-        self._seconds_before, self._dollars_before = _compute_earlier_usage(job, self._files.read_saved_attempt())
+        self._files = parts.folder.get_issue_files(spec.item)
+        self._seconds_before, self._dollars_before = _compute_earlier_usage(spec, self._files.read_saved_attempt())
         self._has_agent_started = False
-        self._seconds_left = job.seconds_left
-        self._dollars_left = job.dollars_left
+        self._seconds_left = spec.seconds_left
+        self._dollars_left = spec.dollars_left
         self._heartbeat_requested = asyncio.Event()
         self._deferred_stop: tuple[AgentAttemptEnding, str] | None = None
 
@@ -124,7 +124,7 @@ class AttemptClaim:
     @property
     def has_allowance(self) -> bool:
         """Whether the attempt got time and money for an agent. Without, it may only publish finished work."""
-        return 0 not in (self.job.seconds_left, self.job.dollars_left)
+        return 0 not in (self.spec.seconds_left, self.spec.dollars_left)
 
     @property
     def may_run_agent_again(self) -> bool:
@@ -167,7 +167,7 @@ class AttemptClaim:
         await self.transcript.send_rest(timeout_seconds=2)
         request = runs.End(
             profile=self._parts.profile.name,
-            token=self.job.token,
+            token=self.spec.token,
             ending=result.ending,
             seconds=self.seconds_used,
             dollars=self.dollars_spent,
@@ -201,7 +201,7 @@ class AttemptClaim:
         """
         request = runs.End(
             profile=self._parts.profile.name,
-            token=self.job.token,
+            token=self.spec.token,
             ending=AgentAttemptEnding.VANISHED,
             seconds=self.seconds_used,
             dollars=self.dollars_spent,
@@ -225,9 +225,9 @@ class AttemptClaim:
 
     def report_event(self, event: RunnerEvent) -> None:
         """Report ``event`` to the user, with this attempt's slot, item and number, and with secrets masked."""
-        job = self.job
+        spec = self.spec
         event = replace(event, detail=self._secrets.mask(event.detail))
-        self._parts.report(replace(event, slot=self._slot, item=job.item, attempt=job.attempt))
+        self._parts.report(replace(event, slot=self._slot, item=spec.item, attempt=spec.attempt))
 
     def _report_notice(self, sentence: str) -> None:
         self.report_event(RunnerEvent(event="notice", detail=sentence))
@@ -242,7 +242,7 @@ class AttemptClaim:
 
     def should_wait_for_cost(self) -> bool:
         """Return whether the stopped agent gave its issue back, has a budget, and has not reported its cost yet."""
-        return self.was_given_back and self.dollars_spent is None and self.job.dollars_left is not None
+        return self.was_given_back and self.dollars_spent is None and self.spec.dollars_left is not None
 
     async def renew_forever(self) -> None:
         """Send heartbeats until cancelled, and stop the attempt if the claim cannot be renewed for too long."""
@@ -282,12 +282,12 @@ class AttemptClaim:
         """
         bot = self._parts.bot
         progress = self.progress
-        self._secrets = self._parts.gather_secrets(self.job)  # A sign-in may have renewed itself.
+        self._secrets = self._parts.gather_secrets(self.spec)  # A sign-in may have renewed itself.
         if self._secrets.values != self._fingerprints.secrets.values:
             self._fingerprints = FingerprintPages(self._secrets)
         heartbeat = runs.Beat(
             profile=self._parts.profile.name,
-            token=self.job.token,
+            token=self.spec.token,
             seconds=self.seconds_used,
             dollars=self.dollars_spent or None,
             output=self.transcript.tail,
@@ -329,10 +329,10 @@ class AttemptClaim:
         """
         text_digest = ""
         if self.stage in ("judge", "push"):
-            text_digest = self._files.read_saved_attempt().text_digest or self.job.text_digest
+            text_digest = self._files.read_saved_attempt().text_digest or self.spec.text_digest
         stale_reason = await self._send_heartbeat(retry=True, text_digest=text_digest, push=push)
         if stale_reason and not self.stopped.done():
-            self.report_event(RunnerEvent(event="notice", detail=f"{self.job.item} waits, since {stale_reason}"))
+            self.report_event(RunnerEvent(event="notice", detail=f"{self.spec.item} waits, since {stale_reason}"))
         while stale_reason and not self.stopped.done():
             await asyncio.sleep(STALE_POLL_INTERVAL_SECONDS)
             stale_reason = await self._send_heartbeat(retry=True, text_digest=text_digest)
@@ -345,8 +345,8 @@ class AttemptClaim:
         self.activity = activity
         self._save_progress()
 
-    def begin_mending(self, job: LaunchJob) -> LaunchJob:
-        """Count the agent's next run on top of its first, and return ``job`` with the time and money that are left.
+    def begin_mending(self, launch_spec: LaunchSpec) -> LaunchSpec:
+        """Count the agent's next run on top of its first, and return ``launch_spec`` with the time and money left.
 
         The stage is ``judge``, so that a limit or a restart ends only this run, and the tested work is published.
         """
@@ -358,7 +358,7 @@ class AttemptClaim:
         self.progress = ProgramProgress(self._on_agent_started)
         self.begin_stage("judge", _MENDING)
         minutes = None if self._seconds_left is None else self._seconds_left / 60
-        return replace(job, minutes=minutes, dollars=self._dollars_left)
+        return replace(launch_spec, minutes=minutes, dollars=self._dollars_left)
 
     def end_mending(self) -> None:
         """Charge an estimate for a mend that reported no cost.
@@ -367,7 +367,7 @@ class AttemptClaim:
         """
         if self._has_agent_started and self.progress.dollars is None and (estimate := self._estimate_cost_of_mend()):
             self.progress.dollars = estimate
-            detail = f"The mend of {self.job.item} reported no cost, so ecos assumes ${estimate:.2f}"
+            detail = f"The mend of {self.spec.item} reported no cost, so ecos assumes ${estimate:.2f}"
             self.report_event(RunnerEvent(event="notice", detail=detail))
         self.begin_stage("judge", "testing")
 
@@ -378,5 +378,5 @@ class AttemptClaim:
         dollars = None if self.stage == "agent" and not self._has_agent_started else self.dollars_spent
         if dollars is None and self.activity == _MENDING and self.progress.most_dollars:
             dollars = (self._dollars_before or 0) + self._estimate_cost_of_mend()
-        saved = replace(self._files.read_saved_attempt(), token=self.job.token, stage=self.stage)
+        saved = replace(self._files.read_saved_attempt(), token=self.spec.token, stage=self.stage)
         self._files.save_attempt(replace(saved, seconds=self.seconds_used, dollars=dollars))

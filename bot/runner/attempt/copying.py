@@ -26,22 +26,22 @@ _TEXTS = MessageTemplates(__file__)
 async def make_copy(
     parts: RunnerParts, claim: AttemptClaim, workspace: Workspace, context: ContextReport
 ) -> AttemptResult | None:
-    """Compare the workspace with the job's source, and write the copy. Return a result if the attempt ends here."""
-    job = claim.job
-    language = Language(job.language)
+    """Compare the workspace with the attempt's source, and write the copy. Return a result if the attempt ends here."""
+    spec = claim.spec
+    language = Language(spec.language)
     say = _TEXTS[language]
 
     async def ask(question: str, detail: str) -> AttemptResult:
-        is_posted = await post_question(parts, job, workspace, question)
+        is_posted = await post_question(parts, spec, workspace, question)
         return AttemptResult(AgentAttemptEnding.ASKED if is_posted else AgentAttemptEnding.REFUSED, detail)
 
-    if job.copy is None:
+    if spec.copy is None:
         return await ask(say.copy_unknown(), "it names nothing that may be copied")
-    task = job.copy.task
+    task = spec.copy.task
     try:
-        source = await load_source(parts, job.copy.repository, task.source)
-        if job.copy.approved_at is not None:
-            await check_source_pushes(parts, job.copy.repository, source.source, job.copy.approved_at)
+        source = await load_source(parts, spec.copy.repository, task.source)
+        if spec.copy.approved_at is not None:
+            await check_source_pushes(parts, spec.copy.repository, source.source, spec.copy.approved_at)
         claim.progress.on_start()
         async with workspace.edit_index() as git:
             outcome = await compare_copy(git, source, workspace.base_commit)
@@ -57,8 +57,8 @@ async def make_copy(
     except Outage as outage:
         return AttemptResult(AgentAttemptEnding.CLONE_FAILED, str(outage))
     if not is_allowed:
-        return await ask(_word_question(outcome, job.copy.repository, language), "the copy has local changes")
-    parts.folder.get_issue_files(job.item).update_attempt(
+        return await ask(_word_question(outcome, spec.copy.repository, language), "the copy has local changes")
+    parts.folder.get_issue_files(spec.item).update_attempt(
         overwritten_paths=(*outcome.changed_paths, *(outcome.removed_paths if is_agreed else ())),
         removed_paths=() if is_agreed else outcome.removed_paths,
         source_authors=authors,
@@ -66,7 +66,7 @@ async def make_copy(
         paths_given_lf=outcome.paths_given_lf,
     )
     # A copied file is no litter, even if it has the name of an agent's own settings, or only other line ends.
-    await workspace.save_intent(replace(workspace.get_intent(job.repair_number), named_files=tuple(outcome.written)))
+    await workspace.save_intent(replace(workspace.get_intent(spec.repair_number), named_files=tuple(outcome.written)))
     return None
 
 

@@ -11,8 +11,8 @@ from bot.runner_api import runs
 from bot.runner_api.agent_tools import ContextReport
 
 
-class PlannedJob(TypedDict):
-    """What a dry run says of one job."""
+class PreviewedAttempt(TypedDict):
+    """What a dry run says of one attempt."""
 
     item: str
     title: str
@@ -28,27 +28,29 @@ class PlannedJob(TypedDict):
     prompt: str
 
 
-async def describe_planned_job(parts: RunnerParts, job: runs.RunnerJob, context: ContextReport) -> PlannedJob:
-    """Return the workspace, the branch, the commands and the prompt that ``job`` would be started with."""
-    workspace = await parts.get_workspace(job)
-    siblings = await preview_siblings(parts, job, workspace)
+async def describe_previewed_attempt(
+    parts: RunnerParts, spec: runs.AttemptSpec, context: ContextReport
+) -> PreviewedAttempt:
+    """Return the workspace, the branch, the commands and the prompt that ``spec`` would be started with."""
+    workspace = await parts.get_workspace(spec)
+    siblings = await preview_siblings(parts, spec, workspace)
     folders = tuple(sorted(workspace.path.with_name(sibling.name) for sibling in siblings))
-    launch = replace(parts.build_launch_job(job, workspace), siblings=folders)
+    launch = replace(parts.build_launch_spec(spec, workspace), siblings=folders)
     profile = parts.profile
     return {
-        "item": job.item,
-        "title": job.title,
-        "attempt": job.attempt,
+        "item": spec.item,
+        "title": spec.title,
+        "attempt": spec.attempt,
         "workspace": workspace.path,
         "branch": workspace.branch,
         "setup": [
-            launch.prepare_for(setup).wrap_command(setup.words) for setup in profile.setup_commands_for(job.repository)
+            launch.prepare_for(setup).wrap_command(setup.words) for setup in profile.setup_commands_for(spec.repository)
         ],
         "command": launch.build_agent_command(),
         "test": [
-            launch.prepare_for(test).wrap_command(test.words) for test in profile.test_commands_for(job.repository)
+            launch.prepare_for(test).wrap_command(test.words) for test in profile.test_commands_for(spec.repository)
         ],
-        "setup_folders": [setup.folder for setup in profile.setup_commands_for(job.repository)],
-        "test_folders": [test.folder for test in profile.test_commands_for(job.repository)],
-        "prompt": parts.build_prompt(job, context, workspace.base, siblings=siblings),
+        "setup_folders": [setup.folder for setup in profile.setup_commands_for(spec.repository)],
+        "test_folders": [test.folder for test in profile.test_commands_for(spec.repository)],
+        "prompt": parts.build_prompt(spec, context, workspace.base, siblings=siblings),
     }

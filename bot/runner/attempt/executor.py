@@ -96,14 +96,14 @@ class AttemptExecutor:
     """
 
     def __init__(
-        self, parts: RunnerParts, slot: int, job: runs.RunnerJob, resize: Callable[[int | None], None]
+        self, parts: RunnerParts, slot: int, spec: runs.AttemptSpec, resize: Callable[[int | None], None]
     ) -> None:
-        self.job = job
+        self.spec = spec
         self.started_at = time.monotonic()
-        self.claim = AttemptClaim(parts, slot, job, resize)
+        self.claim = AttemptClaim(parts, slot, spec, resize)
         self._parts = parts
-        self._files = parts.folder.get_issue_files(job.item)
-        self._blame = FailureJudge(parts, job, self.claim.probe_progress)
+        self._files = parts.folder.get_issue_files(spec.item)
+        self._blame = FailureJudge(parts, spec, self.claim.probe_progress)
         self._tester = WorkTester(parts, self.claim, self._blame)
         self._branch_lock = PlanBranchLock(self.claim)
         self._judge = WorkJudge(parts, self.claim, self._tester, self._branch_lock)
@@ -115,10 +115,10 @@ class AttemptExecutor:
 
         The caller must then end the claim.
         """
-        why = " and ".join(words for reason, words in _WORDS_BY_REPAIR.items() if reason in self.job.needs_repair)
-        if self.job.tries_pins:
+        why = " and ".join(words for reason, words in _WORDS_BY_REPAIR.items() if reason in self.spec.needs_repair)
+        if self.spec.tries_pins:
             why = "it fails once its pins have moved"
-        self.claim.report_event(RunnerEvent(event="resumed" if self.job.resumed else "claimed", detail=why))
+        self.claim.report_event(RunnerEvent(event="resumed" if self.spec.resumed else "claimed", detail=why))
         work_task = asyncio.create_task(self._run_with_issue_lock())
         renewal_task = asyncio.create_task(self.claim.renew_forever())
         transcript_task = asyncio.create_task(self.claim.transcript.send_forever())
@@ -146,8 +146,8 @@ class AttemptExecutor:
             with closing(lock), self.claim.transcript.follow_log(), self.claim.programs.follow_programs():
                 result = await self._run_catching_errors()
                 if self._script and result.ending in FAILURES_OF_WORK:
-                    result = result._replace(script_failure=describe_script_failure(self._parts, self.job, result))
-                detail = self._parts.gather_secrets(self.job).mask(result.detail)
+                    result = result._replace(script_failure=describe_script_failure(self._parts, self.spec, result))
+                detail = self._parts.gather_secrets(self.spec).mask(result.detail)
                 result = result._replace(detail=detail, reply=self._files.read_saved_attempt().reply)
                 # A failure to save must not hide a pull request, and the next stage reports it.
                 with suppress(OSError):
@@ -164,7 +164,7 @@ class AttemptExecutor:
             fetch = FailedCommand("git fetch", missing_base=error.branch[:MAX_COMMAND_CHARS], sibling=error.repository)
             return AttemptResult(AgentAttemptEnding.CLONE_FAILED, str(error), failed_command=fetch)
         except launch.ProgramHidden as error:
-            name = self._parts.gather_secrets(self.job).mask(Path(error.program).name)[:MAX_COMMAND_CHARS]
+            name = self._parts.gather_secrets(self.spec).mask(Path(error.program).name)[:MAX_COMMAND_CHARS]
             start = FailedCommand("bwrap", hidden_program=name)
             return AttemptResult(AgentAttemptEnding.NO_PROGRAM, str(error), failed_command=start)
         except launch.BubblewrapFailed as error:
@@ -206,29 +206,29 @@ class AttemptExecutor:
             saved = replace(saved, was_idle=False, last_words="", answer_on_files=None, refused_calls=())
         if result.ending is AgentAttemptEnding.PULL_REQUEST:
             saved.needs_workspace = bool(result.passed and result.passed.only_in_workspace)
-        self._files.save_attempt(replace(saved, unpushed_turn=self.job.repair_number if is_work_held_up else None))
+        self._files.save_attempt(replace(saved, unpushed_turn=self.spec.repair_number if is_work_held_up else None))
 
     async def _run_stages(self) -> AttemptResult:
         """Prepare the workspace and run the agent, or skip the agent if the work only needs to be tested and pushed."""
         self._forget_completed_push()
         saved = self._files.read_saved_attempt()
-        job = self.job
-        was_judging = saved.token == job.token and saved.stage in ("judge", "push")
+        spec = self.spec
+        was_judging = saved.token == spec.token and saved.stage in ("judge", "push")
         if saved.reply and (self._script or not was_judging):
             self._files.update_attempt(reply="")
-        if job.taken_over and not job.resumed:
-            self._note_hand_over(*job.taken_over)
+        if spec.taken_over and not spec.resumed:
+            self._note_hand_over(*spec.taken_over)
         context_task = asyncio.create_task(self._fetch_issue_context(is_pushing=was_judging and saved.stage == "push"))
         try:
-            workspace = await self._parts.get_workspace(job)
-            await supervise.end_leftover_processes(self._build_launch_job(workspace))
-            await supervise.end_leftover_processes(prepare_probe(self._build_launch_job(workspace)))
+            workspace = await self._parts.get_workspace(spec)
+            await supervise.end_leftover_processes(self._build_launch_spec(workspace))
+            await supervise.end_leftover_processes(prepare_probe(self._build_launch_spec(workspace)))
             await self._judge.clean_up_interrupted_review(workspace)
             if self._script:
                 return await self._run_script_stages(self._script, workspace, saved, context_task)
             if was_judging:
                 self.claim.stage = saved.stage
-            elif self.claim.dollars_spent is None and job.dollars_left is not None:
+            elif self.claim.dollars_spent is None and spec.dollars_left is not None:
                 return AttemptResult(AgentAttemptEnding.CRASHED, "its runner was killed, and the cost is not known")
             unfinished = (
                 await self._agent.detect_unfinished_work(workspace) if saved.before and workspace.commit else None
@@ -236,7 +236,7 @@ class AttemptExecutor:
             if unfinished and was_judging:
                 return unfinished
             conflicts = await self._prepare_workspace(workspace)
-            if was_judging and conflicts and job.joint:
+            if was_judging and conflicts and spec.joint:
                 detail = f"its agent will resolve the conflicts with {workspace.branch}"
                 return AttemptResult(AgentAttemptEnding.STOPPED, detail)
             if was_judging and saved.reply:
@@ -252,9 +252,9 @@ class AttemptExecutor:
             conflicts = conflicts or await self._begin_with_revert(workspace)
             return await self._set_up_and_work(workspace, context_task, conflicts)
         except PlanBranchConflict:
-            if not job.repair_number:
+            if not spec.repair_number:
                 # The work is finished. If others resolve its conflict with the base, it needs no agent.
-                self._files.update_attempt(unpushed_turn=job.repair_number)
+                self._files.update_attempt(unpushed_turn=spec.repair_number)
             raise
         finally:
             await self._branch_lock.release()
@@ -262,7 +262,7 @@ class AttemptExecutor:
 
     async def _begin_with_revert(self, workspace: Workspace) -> tuple[str, ...]:
         """Give an agent that takes over a revert what git can do of it, and return the files with conflicts."""
-        task = self.job.revert
+        task = self.spec.revert
         if task is None or workspace.has_published_work or workspace.has_unpublished_commit:
             return ()
         return () if await workspace.find_missing_merge(task) else await workspace.revert_merges(task)
@@ -271,10 +271,10 @@ class AttemptExecutor:
         self, script: ScriptStage, workspace: Workspace, saved: SavedAttempt, context: asyncio.Task[ContextReport]
     ) -> AttemptResult:
         """Run the script, unless its result for this very base only waits for its push or its pull request."""
-        job = self.job
-        is_unapproved = saved.awaits_approval and not job.approved_workflows
-        is_held_up = saved.unpushed_turn == job.repair_number and not (
-            is_unapproved or saved.is_outdated(job.text_digest)
+        spec = self.spec
+        is_unapproved = saved.awaits_approval and not spec.approved_workflows
+        is_held_up = saved.unpushed_turn == spec.repair_number and not (
+            is_unapproved or saved.is_outdated(spec.text_digest)
         )
         conflicts = await self._prepare_workspace(workspace, keeps_result=is_held_up)
         if workspace.has_started_over or (self._find_arrived_push(workspace) and not workspace.merges_base):
@@ -288,7 +288,7 @@ class AttemptExecutor:
     ) -> AttemptResult:
         """Run the set-up, and then the agent or the script."""
         if not self.claim.has_allowance:
-            spent = "time" if self.job.seconds_left == 0 else "money"
+            spent = "time" if self.spec.seconds_left == 0 else "money"
             return AttemptResult(AgentAttemptEnding.LIMIT, f"its {spent} is used up")
         if not conflicts:
             await self._branch_lock.release()
@@ -312,37 +312,37 @@ class AttemptExecutor:
     def _forget_completed_push(self) -> None:
         """Forget the failure of the last attempt, if the bot has since found its work in the pull request."""
         saved = self._files.read_saved_attempt()
-        if saved.is_announced and self.job.earlier_push is None:
+        if saved.is_announced and self.spec.earlier_push is None:
             self._files.save_attempt(SavedAttempt(needs_workspace=saved.needs_workspace))
 
     def _find_arrived_push(self, workspace: Workspace) -> runs.EarlierPush | None:
         """Return the push of an earlier attempt, on any machine, if it is the issue's newest commit on GitHub."""
-        push = self.job.earlier_push
+        push = self.spec.earlier_push
         return push if push and push.commit == workspace.published_commit else None
 
     def _adopt_earlier_push(self, workspace: Workspace) -> None:
         """Take over what the agent of an earlier push has said, since it may have run on another machine."""
         push = self._find_arrived_push(workspace)
-        summary = self._parts.get_agent_summary(self.job)
-        if push and not summary.read_text(self.job.repair_number):
-            summary.begin(self.job.repair_number)
+        summary = self._parts.get_agent_summary(self.spec)
+        if push and not summary.read_text(self.spec.repair_number):
+            summary.begin(self.spec.repair_number)
             summary.save_message(push.summary)
             # The push's own flag is also set for a repair that only merged the base.
             self._files.update_attempt(broke_off=push.proof.broke_off if push.proof else push.broke_off)
 
     def _may_skip_agent(self, saved: SavedAttempt, workspace: Workspace) -> bool:
         """Return whether finished work only waits for its push, or merging the base may be the whole repair."""
-        if saved.is_outdated(self.job.text_digest):
+        if saved.is_outdated(self.spec.text_digest):
             return False
-        if saved.awaits_approval and self.job.repair_number and not self.job.approved_workflows:
+        if saved.awaits_approval and self.spec.repair_number and not self.spec.approved_workflows:
             return False  # A new remark has ended the wait.
-        if saved.unpushed_turn == self.job.repair_number and not workspace.set_aside_location:
+        if saved.unpushed_turn == self.spec.repair_number and not workspace.set_aside_location:
             return True
-        if not self.job.repair_number and self.job.number in workspace.joined_issues:
+        if not self.spec.repair_number and self.spec.number in workspace.joined_issues:
             return True
         if self._find_arrived_push(workspace):
             return True
-        reasons = {*self.job.needs_repair}
+        reasons = {*self.spec.needs_repair}
         if "base-fixed" in reasons and not workspace.merges_base:
             return False
         return bool(reasons) and reasons <= _REPAIRS_POSSIBLE_WITHOUT_AGENT
@@ -353,26 +353,26 @@ class AttemptExecutor:
         If there are any, the attempt holds the lock of its plan's branch, and has the newest commit there.
         """
         branch = workspace.branch
-        workspace.issue_to_revert = self.job.issue_to_revert
-        if self.job.revert:
-            workspace.wanted_base = self.job.revert.base
-            workspace.changes_to_revert = self.job.revert.changes
-        workspace.repairs_whole_pull = self.job.repairs_whole_pull
-        workspace.removed_commits = self.job.joint.removed_commits if self.job.joint else ()
+        workspace.issue_to_revert = self.spec.issue_to_revert
+        if self.spec.revert:
+            workspace.wanted_base = self.spec.revert.base
+            workspace.changes_to_revert = self.spec.revert.changes
+        workspace.repairs_whole_pull = self.spec.repairs_whole_pull
+        workspace.removed_commits = self.spec.joint.removed_commits if self.spec.joint else ()
         if workspace.has_unpublished_commit:
             # First, since rebasing work twice would put conflict markers inside conflict markers.
             await self._branch_lock.acquire(workspace)
         conflicts = await workspace.prepare(keeps_result=keeps_result)
         if conflicts and await self._branch_lock.acquire(workspace):
             conflicts = await workspace.prepare()
-        await self._parts.renew_publish_rules(self.job, workspace)
+        await self._parts.renew_publish_rules(self.spec, workspace)
         await self._check_joint_pull_not_rejected(workspace)
         if workspace.set_aside_location:
-            subject = f"Unpublished work on {self.job.item}"
+            subject = f"Unpublished work on {self.spec.item}"
             detail = describe_kept_work(subject, workspace.set_aside_location, self._parts.environment)
             self.claim.report_event(RunnerEvent(event="notice", detail=detail))
         # A new branch lacks the work of earlier attempts, unless it is the next round of a plan's branch.
-        if workspace.branch != branch and not self.job.joint:
+        if workspace.branch != branch and not self.spec.joint:
             self._files.update_attempt(
                 failure="", output="", broke_off=False, refused_calls=(), text_digest="", misses_edit=False
             )
@@ -383,7 +383,7 @@ class AttemptExecutor:
 
         The workspace is then on the next round's branch, which must wait for that person's answer.
         """
-        number = self.job.joint.pull_request if self.job.joint else None
+        number = self.spec.joint.pull_request if self.spec.joint else None
         if number and await self._parts.pulls.was_closed_unmerged(IssueRef(workspace.ref.repo, number)):
             raise PullClosed("the pull request of its plan was closed meanwhile")
 
@@ -392,15 +392,15 @@ class AttemptExecutor:
 
         That token sees only what the issue's readers may see, and it expires with the claim.
         """
-        request = Context(self.job.item, runs.MAX_CONTEXT_CHARS)
+        request = Context(self.spec.item, runs.MAX_CONTEXT_CHARS)
         try:
-            context = await self._parts.bot.call_with_retry(CONTEXT, request, self.job.issue_token)
+            context = await self._parts.bot.call_with_retry(CONTEXT, request, self.spec.issue_token)
             if not is_pushing:  # By then no model reads it any more.
-                await check_words(self._parts, self.job.text_digest)
+                await check_words(self._parts, self.spec.text_digest)
         except (Misconfigured, UserMistake) as refusal:
             await self.claim.ensure_still_valid()
-            raise Outage(f"cannot read {self.job.item}: {refusal}") from None
+            raise Outage(f"cannot read {self.spec.item}: {refusal}") from None
         return context
 
-    def _build_launch_job(self, workspace: Workspace) -> launch.LaunchJob:
-        return self._parts.build_launch_job(self.job, workspace)
+    def _build_launch_spec(self, workspace: Workspace) -> launch.LaunchSpec:
+        return self._parts.build_launch_spec(self.spec, workspace)

@@ -59,8 +59,8 @@ class WorkJudge:
         self._claim = claim
         self._tester = tester
         self._branch_lock = branch_lock
-        self._job = claim.job
-        self._files = parts.folder.get_issue_files(claim.job.item)
+        self._spec = claim.spec
+        self._files = parts.folder.get_issue_files(claim.spec.item)
         self._reviewer = WorkReviewer(parts, claim, branch_lock)
         self._mending_chance = MendingChance(parts, claim, tester)
 
@@ -87,7 +87,7 @@ class WorkJudge:
         self._claim.begin_stage(stage, "testing")
         if collected:
             self._branch_lock.note_end_of_agent()
-        tries = MAX_JOINT_PUSH_TRIES if self._job.joint else MAX_PUSH_TRIES
+        tries = MAX_JOINT_PUSH_TRIES if self._spec.joint else MAX_PUSH_TRIES
         if self._parts.profile.reviewer_profile:
             tries = max(tries, MAX_REVIEWS + 1)  # The last try needs no review, in which the branch could move again.
         try:
@@ -107,7 +107,7 @@ class WorkJudge:
             await self._claim.ensure_still_valid()
             return AttemptResult(AgentAttemptEnding.REFUSED, str(refusal), cause="content")
         except WorkflowsUnapproved as refusal:
-            return await keep_workflows(self._parts, self._job, refusal)
+            return await keep_workflows(self._parts, self._spec, refusal)
         finally:
             await self._branch_lock.release()
         raise Outage(f"cannot push {workspace.branch}: it changes on GitHub all the time")
@@ -125,22 +125,22 @@ class WorkJudge:
 
         Return None if the work was mended or carried over to a newer tip of the branch, and must be judged again.
         """
-        job = self._job
+        spec = self._spec
         self._claim.unpublished_work_path = str(workspace.path) if changes.edited or changes.problems else ""
         workspace.raise_for_problems(changes)
-        is_idle = bool(job.repair_number) and not (changes.edited or passed_before)
+        is_idle = bool(spec.repair_number) and not (changes.edited or passed_before)
         has_work = bool(changes.files)
-        if job.joint and not job.repair_number:
+        if spec.joint and not spec.repair_number:
             # The files on the plan's branch may all be those of other issues.
-            has_work = changes.edited or job.number in workspace.joined_issues
-        if job.repair_number and changes.edited and not (changes.files or job.issue_to_revert):
+            has_work = changes.edited or spec.number in workspace.joined_issues
+        if spec.repair_number and changes.edited and not (changes.files or spec.issue_to_revert):
             await self._claim.ensure_still_valid()
             return await self._ask_about_undone_pull(workspace)
         if not has_work or (is_idle and not (may_merge and workspace.merges_base)):
             await self._claim.ensure_still_valid()  # it may have asked a question
             return AttemptResult(AgentAttemptEnding.NO_CHANGE, "nothing was changed")
         try:
-            if job.joint and self._may_take_long_to_check() and await workspace.rebase_onto_newest_tip():
+            if spec.joint and self._may_take_long_to_check() and await workspace.rebase_onto_newest_tip():
                 return None
         except Outage as outage:  # The work has passed its check, so the agent is not the cause.
             return AttemptResult(AgentAttemptEnding.PUSH_FAILED, str(outage))
@@ -149,18 +149,18 @@ class WorkJudge:
     def _may_take_long_to_check(self) -> bool:
         """Return whether a fetch before the checks can save work. The push fetches the branch in any case."""
         profile = self._parts.profile
-        is_checked = profile.reviewer_profile or profile.test_commands_for(self._job.repository)
-        return bool(is_checked or self._job.repair_number or not profile.script)
+        is_checked = profile.reviewer_profile or profile.test_commands_for(self._spec.repository)
+        return bool(is_checked or self._spec.repair_number or not profile.script)
 
     async def _ask_about_undone_pull(self, workspace: Workspace) -> AttemptResult:
         """Ask the person about a repair that leaves nothing to merge. The next agent starts from the branch again."""
-        note = _TEXTS[Language(self._job.language)].undoes_all()
+        note = _TEXTS[Language(self._spec.language)].undoes_all()
         question = f"{note}\n\n{self._files.read_saved_attempt().last_words}".strip()
-        question = await add_unpublished_list(self._parts, self._job, workspace, question)
+        question = await add_unpublished_list(self._parts, self._spec, workspace, question)
         if not workspace.had_conflicts:  # Their markers would come back, and no record would name them.
             await workspace.discard_work()
             self._claim.unpublished_work_path = ""
-        is_posted = await post_question(self._parts, self._job, workspace, question)
+        is_posted = await post_question(self._parts, self._spec, workspace, question)
         self._files.update_attempt(was_idle=False, last_words="")
         ending = AgentAttemptEnding.ASKED if is_posted else AgentAttemptEnding.REFUSED
         return AttemptResult(ending, "the repair would undo all of the pull request")
@@ -169,11 +169,11 @@ class WorkJudge:
         self, workspace: Workspace, changes: CheckedChanges, context: ContextReport, *, is_idle: bool
     ) -> AttemptResult | None:
         """Build the commit, test it, have it reviewed and push it. Return None if the work must be judged again."""
-        job = self._job
+        spec = self._spec
         surroundings = await self._tester.place_surroundings(workspace)
-        unpublished = await workspace.list_unpublished(get_earlier_unpublished(job))
+        unpublished = await workspace.list_unpublished(get_earlier_unpublished(spec))
         needs_only_tests = self._needs_only_tests(changes)
-        message = build_commit_message(self._parts, job, workspace)
+        message = build_commit_message(self._parts, spec, workspace)
         trailer = COPY_TRAILER if self._parts.profile.makes_copies else ""
         commit = "" if needs_only_tests else await workspace.build_commit(changes, message, trailer)
         passed = await self._test_commit(workspace, commit or changes.commit, surroundings, is_built=bool(commit))
@@ -183,8 +183,8 @@ class WorkJudge:
         if needs_only_tests:
             return AttemptResult(
                 AgentAttemptEnding.PULL_REQUEST,
-                f"{job.repository}#{job.pull_request} needs no change for its changed dependency",
-                pull_request=job.pull_request,
+                f"{spec.repository}#{spec.pull_request} needs no change for its changed dependency",
+                pull_request=spec.pull_request,
                 passed=self._describe_pass(workspace, workspace.head_commit, passed),
             )
         review = await self._reviewer.review_commit(workspace, changes, context, commit=commit, passed=passed)
@@ -203,7 +203,7 @@ class WorkJudge:
         proof = replace(
             passed.proof,
             broke_off=saved.broke_off,
-            refused_calls=Refusals(self._parts, job).list_for_proof(is_edited=changes.edited),
+            refused_calls=Refusals(self._parts, spec).list_for_proof(is_edited=changes.edited),
             overwritten_paths=saved.overwritten_paths if self._parts.profile.makes_copies else None,
             removed_paths=saved.removed_paths if self._parts.profile.makes_copies else (),
             source_authors=saved.source_authors if self._parts.profile.makes_copies else (),
@@ -221,11 +221,11 @@ class WorkJudge:
     async def _test_commit(
         self, workspace: Workspace, commit: str, surroundings: Surroundings, *, is_built: bool
     ) -> PassedWork | AttemptResult:
-        """Test ``commit``, and also with moved pins if the job asks for that. Return a result if either fails."""
+        """Test ``commit``, and also with moved pins if the attempt asks for that. Return a result if either fails."""
         passed = await self._tester.test_commit(workspace, commit, surroundings, is_built=is_built)
-        if self._job.tries_pins and isinstance(passed, PassedWork):
+        if self._spec.tries_pins and isinstance(passed, PassedWork):
             target = self._tester.build_target(workspace, commit)
-            return await try_repaired_pins(self._parts, self._job, target, surroundings) or passed
+            return await try_repaired_pins(self._parts, self._spec, target, surroundings) or passed
         return passed
 
     async def _deliver(
@@ -239,10 +239,10 @@ class WorkJudge:
         is_idle: bool,
     ) -> AttemptResult | None:
         """Tell the bot of the work that has ``passed``, and publish it. Return None if it must be judged again."""
-        job = self._job
+        spec = self._spec
         report = build_report(
             self._parts,
-            job,
+            spec,
             workspace,
             passed.proof,
             commit=commit or workspace.published_commit,
@@ -253,16 +253,16 @@ class WorkJudge:
             AgentAttemptEnding.PULL_REQUEST,
             detail="",
             leaves_requests_open=passed.proof.broke_off or is_idle or self._repeats_idle_push(workspace, changes),
-            delivered=describe_delivery(self._parts, job, workspace, report),
+            delivered=describe_delivery(self._parts, spec, workspace, report),
             passed=self._describe_pass(workspace, commit or workspace.head_commit, passed),
         )
         await self._announce_push(result)
-        keep_report(self._parts, job, context, report)
+        keep_report(self._parts, spec, context, report)
         pull = await self._publish(workspace, changes, commit, context, report)
         return result._replace(detail=self._word_success(pull, report), pull_request=pull.number) if pull else None
 
     def _describe_pass(self, workspace: Workspace, commit: str, passed: PassedWork) -> PassedTests | None:
-        if not self._parts.profile.test_commands_for(self._job.repository):
+        if not self._parts.profile.test_commands_for(self._spec.repository):
             return None
         return passed.judgement.describe_pass(
             passed.surroundings, commit, workspace.base_commit, only_in_workspace=passed.only_in_workspace
@@ -270,15 +270,15 @@ class WorkJudge:
 
     def _repeats_idle_push(self, workspace: Workspace, changes: CheckedChanges) -> bool:
         """Return whether this repair has no change or reply to add to an earlier push that answered no request."""
-        push = self._job.earlier_push
-        if not (self._job.repair_number and push and push.broke_off and push.commit == workspace.published_commit):
+        push = self._spec.earlier_push
+        if not (self._spec.repair_number and push and push.broke_off and push.commit == workspace.published_commit):
             return False
         return not (changes.edited or self._files.read_saved_attempt().reply)
 
     def _needs_only_tests(self, changes: CheckedChanges) -> bool:
         """Return whether only a dependency has changed, and no agent has worked since the last report."""
         has_agent_worked = changes.edited or bool(self._files.read_saved_attempt().text_digest)
-        return self._job.needs_repair == ("dependency-changed",) and not has_agent_worked
+        return self._spec.needs_repair == ("dependency-changed",) and not has_agent_worked
 
     async def _announce_push(self, result: AttemptResult) -> None:
         """Make sure that the work is still wanted, and tell the bot the ``result`` that its push will have.
@@ -298,7 +298,7 @@ class WorkJudge:
         """
         self._claim.is_publishing = True  # From here on, stop() lets the push finish.
         checked_at = time.time()
-        await rename_pull(self._parts, self._job, workspace, context)
+        await rename_pull(self._parts, self._spec, workspace, context)
         try:
             is_pushed = await workspace.publish(changes, commit)
         except ContentRefused as refusal:
@@ -312,10 +312,10 @@ class WorkJudge:
             self._claim.is_publishing = False
             await self._claim.ensure_still_valid()
             self._claim.is_publishing = True
-        return await open_or_update_pull(self._parts, self._job, workspace, context, report)
+        return await open_or_update_pull(self._parts, self._spec, workspace, context, report)
 
     def _word_success(self, pull: PullRequest, report: Report) -> str:
-        detail = f"{'opened' if pull.created else 'updated'} {self._job.repository}#{pull.number}"
+        detail = f"{'opened' if pull.created else 'updated'} {self._spec.repository}#{pull.number}"
         if report.proof.broke_off:
             detail += ", although the agent broke off"
         if report.only_in_workspace:

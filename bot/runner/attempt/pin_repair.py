@@ -9,7 +9,7 @@ from bot.runner.pins.rehearsal import PinRehearsalRun, RehearsalFailed, Rehearsa
 from bot.runner.result import AttemptResult
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.judging import CommitJudge
-from bot.runner_api.runs import RunnerJob
+from bot.runner_api.runs import AttemptSpec
 
 _ADVICE = """\
 ecos has moved the pins of {packages} to the new code in a scratch checkout, and run the real installer and the tests.
@@ -19,12 +19,12 @@ which ecos moves later: of these, change at most an upper bound."""
 
 
 async def try_repaired_pins(
-    parts: RunnerParts, job: RunnerJob, target: CheckoutTarget, surroundings: Surroundings
+    parts: RunnerParts, spec: AttemptSpec, target: CheckoutTarget, surroundings: Surroundings
 ) -> AttemptResult | None:
     """Try the moves on ``target``, which has passed with stand-ins. Return a result if that fails. Raises Outage."""
     if not surroundings.stand_ins:
         return None
-    files = parts.folder.get_issue_files(job.item)
+    files = parts.folder.get_issue_files(spec.item)
     judge = CommitJudge(CommitTester(parts, files, files.log), target, surroundings)
     try:
         await PinRehearsalRun(judge).try_all_moves()

@@ -10,7 +10,7 @@ from bot.runner.agents.output import MAX_REFUSED_CALLS, READERS_BY_FORMAT
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
 from bot.runner.publishing.delivery import sanitize_text
-from bot.runner_api.runs import RunnerJob
+from bot.runner_api.runs import AttemptSpec
 from bot.text.agent_reports import says_no_change_is_needed
 from bot.text.templates import MessageTemplates
 
@@ -22,10 +22,10 @@ _MAX_FIRST_CALL_CHARS = 38
 class Refusals:
     """The refused calls of one issue of which no person was told yet."""
 
-    def __init__(self, parts: RunnerParts, job: RunnerJob) -> None:
+    def __init__(self, parts: RunnerParts, spec: AttemptSpec) -> None:
         self._parts = parts
-        self._job = job
-        self._files = parts.folder.get_issue_files(job.item)
+        self._spec = spec
+        self._files = parts.folder.get_issue_files(spec.item)
 
     @property
     def calls(self) -> tuple[str, ...]:
@@ -33,7 +33,7 @@ class Refusals:
 
     def record(self, workspace: Workspace, calls: Iterable[str]) -> None:
         """Add ``calls`` before the earlier ones, and name them in the issue's log."""
-        if cleaned := [sanitize_text(self._parts, self._job, workspace, call) for call in calls]:
+        if cleaned := [sanitize_text(self._parts, self._spec, workspace, call) for call in calls]:
             add_to_log(self._files.log, "\n".join(f"--- refused to the agent: {call}" for call in cleaned))
             self._files.update_attempt(refused_calls=_join_calls(cleaned, self.calls))
 
@@ -46,7 +46,7 @@ class Refusals:
             return words
         profile = self._parts.profile
         first_call = _shorten_call(self.calls[0])
-        note = _TEXTS[Language(self._job.language)].refused(
+        note = _TEXTS[Language(self._spec.language)].refused(
             first_call=first_call,
             other_calls=[call for call in self.calls if call != first_call],
             is_shortened=first_call not in self.calls,
@@ -62,9 +62,9 @@ class Refusals:
 
         Those of earlier commits end with a change that a person has asked for, who could read them in the verdict.
         """
-        job = self._job
-        published = get_refused_calls([row for row in job.judged_commits if row.issue == job.number])
-        is_made_up = is_edited and not REMARK_REASONS.isdisjoint(job.needs_repair)
+        spec = self._spec
+        published = get_refused_calls([row for row in spec.judged_commits if row.issue == spec.number])
+        is_made_up = is_edited and not REMARK_REASONS.isdisjoint(spec.needs_repair)
         calls = _join_calls(() if is_made_up else published, self.calls)
         return None if calls == published else calls
 

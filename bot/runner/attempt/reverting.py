@@ -11,8 +11,8 @@ MAX_NAMED_PATHS = 10
 
 
 async def make_revert(claim: AttemptClaim, workspace: Workspace) -> AttemptResult | None:
-    """Take the job's merges out of the workspace's files. Return a result if the attempt ends here."""
-    task = claim.job.revert
+    """Take the attempt's merges out of the workspace's files. Return a result if the attempt ends here."""
+    task = claim.spec.revert
     if task is None:
         detail = "this issue names nothing to take back: close it, and use `ecos revert`"
         return AttemptResult(AgentAttemptEnding.REFUSED, detail, cause="no-revert")

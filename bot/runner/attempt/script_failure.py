@@ -9,7 +9,7 @@ from bot.runner.agents.log import list_filled_lines, read_log_sources
 from bot.runner.parts import RunnerParts
 from bot.runner.result import AttemptResult
 from bot.runner.testing.wording import take_last_lines
-from bot.runner_api.runs import MAX_CAUSE_CHARS, MAX_NAMED_TESTS, RunnerJob, ScriptFailure
+from bot.runner_api.runs import MAX_CAUSE_CHARS, MAX_NAMED_TESTS, AttemptSpec, ScriptFailure
 from bot.text.hidden_text import strip_invisible_characters
 from bot.text.templates import Markdown, MessageTemplates
 
@@ -26,24 +26,24 @@ _FOLDERS_PATTERN = re.compile(
 """Matches the folders of an absolute path: in quotes, on a drive of Windows, or else without a space."""
 
 
-def describe_script_failure(parts: RunnerParts, job: RunnerJob, result: AttemptResult) -> ScriptFailure:
+def describe_script_failure(parts: RunnerParts, spec: AttemptSpec, result: AttemptResult) -> ScriptFailure:
     """Return the cause of ``result``, without secrets and without this machine's folders. Raises OSError."""
     home = parts.environment.get("USERPROFILE") or parts.environment.get("HOME", "")
 
     def clean(text: str) -> str:
-        masked = parts.gather_secrets(job).mask(strip_invisible_characters(text))
+        masked = parts.gather_secrets(spec).mask(strip_invisible_characters(text))
         return hide_folders(masked, (parts.folder.root, Path(home)))
 
     lines = list_filled_lines(clean(result.printed))
     # A secret must be masked before a template may cut it.
     cleaned = result._replace(detail=clean(result.detail), subject=clean(result.subject))
     # A bot that knows no reverts would refuse the names.
-    failed_tests = result.failed_tests[: MAX_NAMED_TESTS + 1] if job.revert else ()
+    failed_tests = result.failed_tests[: MAX_NAMED_TESTS + 1] if spec.revert else ()
     return ScriptFailure(
-        detail=word_cause(cleaned, Language(job.language))[:MAX_CAUSE_CHARS],
+        detail=word_cause(cleaned, Language(spec.language))[:MAX_CAUSE_CHARS],
         exit_code=result.exit_code,
         output=take_last_lines("\n".join(lines[-_MAX_OUTPUT_LINES:]), MAX_CAUSE_CHARS),
-        sources=read_log_sources(parts.folder.get_issue_files(job.item).log),
+        sources=read_log_sources(parts.folder.get_issue_files(spec.item).log),
         failed_tests=tuple(clean(name)[:MAX_CAUSE_CHARS] for name in failed_tests),
     )
 

@@ -40,16 +40,16 @@ class ScriptStage:
         self._parts = parts
         self._claim = claim
         self._judge = judge
-        self._job = claim.job
-        self._files = parts.folder.get_issue_files(claim.job.item)
-        self._say = _TEXTS[Language(claim.job.language)]
+        self._spec = claim.spec
+        self._files = parts.folder.get_issue_files(claim.spec.item)
+        self._say = _TEXTS[Language(claim.spec.language)]
         self._published: WorkspaceRecord | None = None
         """The workspace with the earlier result and the base merged in, if there is one and that has no conflict."""
 
     async def prepare(self, workspace: Workspace, *, has_conflicts: bool) -> AttemptResult | None:
         """Give the workspace the files on which the script starts. Return a result if it must not run."""
         self._files.update_attempt(unpushed_turn=None)
-        if self._job.issue_to_revert:
+        if self._spec.issue_to_revert:
             detail = "the work of a dropped issue cannot be taken out cleanly"
             return AttemptResult(AgentAttemptEnding.REFUSED, detail, cause="dropped-work")
         if has_conflicts or workspace.has_unpublished_commit:
@@ -67,24 +67,24 @@ class ScriptStage:
     async def _would_replace_foreign_commit(self, workspace: Workspace) -> bool:
         if not workspace.head_commit or workspace.has_work_of_other_issues:
             return False
-        job = self._job
-        own_commits = {*job.runner_commits, *(row.commit for row in job.judged_commits if not row.is_foreign)}
-        if job.earlier_push:
-            own_commits.add(job.earlier_push.commit)
-        base = BaseCommit(job.repository, workspace.remote, workspace.base, workspace.base_commit)
+        spec = self._spec
+        own_commits = {*spec.runner_commits, *(row.commit for row in spec.judged_commits if not row.is_foreign)}
+        if spec.earlier_push:
+            own_commits.add(spec.earlier_push.commit)
+        base = BaseCommit(spec.repository, workspace.remote, workspace.base, workspace.base_commit)
         return await has_foreign_commit(
-            self._parts.workspaces, base, workspace.head_commit, own_commits, job.replaceable_heads
+            self._parts.workspaces, base, workspace.head_commit, own_commits, spec.replaceable_heads
         )
 
     async def run(self, workspace: Workspace, set_up: WorkspaceSetUp | None, context: ContextReport) -> AttemptResult:
         """Run the script, then check, test and push its changes. What a failing script has changed is never pushed."""
-        job = self._job
-        summary = self._parts.get_agent_summary(job)
+        spec = self._spec
+        summary = self._parts.get_agent_summary(spec)
         self._claim.progress.dollars = 0
         await self._claim.ensure_still_valid()
-        summary.begin(job.repair_number)
-        await record_task(job, workspace, context)
-        self._files.update_attempt(is_announced=False, text_digest=job.text_digest, misses_edit=False)
+        summary.begin(spec.repair_number)
+        await record_task(spec, workspace, context)
+        self._files.update_attempt(is_announced=False, text_digest=spec.text_digest, misses_edit=False)
         self._claim.begin_stage("agent", "working")
         ending = await self._make_change(workspace, set_up, context)
         if self._claim.stopped.done():
@@ -101,7 +101,7 @@ class ScriptStage:
                 printed=ending.printed,
                 exit_code=ending.exit_code,
             )
-        await record_summary(self._parts, job, workspace)
+        await record_summary(self._parts, spec, workspace)
         return await self._judge_result(workspace, context)
 
     async def _make_change(
@@ -112,7 +112,7 @@ class ScriptStage:
         A built-in script has no ``set_up``, and may end the attempt.
         """
         if set_up:
-            return await supervise.run_agent(set_up.job, "", self._claim.progress)
+            return await supervise.run_agent(set_up.launch_spec, "", self._claim.progress)
         if self._parts.profile.makes_copies:
             return await make_copy(self._parts, self._claim, workspace, context) or supervise.ProgramEnding("exited")
         return await make_revert(self._claim, workspace) or supervise.ProgramEnding("exited")
@@ -130,29 +130,29 @@ class ScriptStage:
 
     async def _keep_earlier_result(self, workspace: Workspace, context: ContextReport) -> AttemptResult:
         """End an attempt whose result is the earlier one. At most a merge of the base is pushed."""
-        job = self._job
+        spec = self._spec
         self._files.update_attempt(text_digest="")
         if not workspace.merges_base:
-            if not REMARK_REASONS.isdisjoint(job.needs_repair):
+            if not REMARK_REASONS.isdisjoint(spec.needs_repair):
                 self._files.update_attempt(reply=str(self._say.script_same()))
                 return AttemptResult(AgentAttemptEnding.REPLIED, "the script gives the same result as before")
-            if not _FAILED_CHECK_REASONS.isdisjoint(job.needs_repair):
+            if not _FAILED_CHECK_REASONS.isdisjoint(spec.needs_repair):
                 return AttemptResult(AgentAttemptEnding.NO_CHANGE, "a check has failed", cause="check")
         return await self._judge.judge_work(workspace, context, passed_before=True)
 
     async def _report_no_change(self, workspace: Workspace) -> AttemptResult:
         """Tell the bot that the issue needs no change. It closes the issue, and a pull request that it has."""
-        job = self._job
+        spec = self._spec
         await self._claim.ensure_still_valid()
         if paths := [change.path for change in await workspace.list_unpublished() if change.may_be_work]:
             detail = f"the script changed only files that are not published, such as {paths[0]}"
             return AttemptResult(AgentAttemptEnding.REFUSED, detail, cause="unpublished", subject=paths[0])
-        if job.pull_request and not workspace.has_work_of_other_issues:
+        if spec.pull_request and not workspace.has_work_of_other_issues:
             mark = render_agent_mark(workspace.base_commit)
             words = self._say.pull_needless(base=workspace.base, commit=workspace.base_commit[:12])
-            pull = IssueRef(workspace.ref.repo, job.pull_request)
+            pull = IssueRef(workspace.ref.repo, spec.pull_request)
             with suppress(Outage):  # The pull request is closed all the same.
                 await post_comment_once(self._parts.pulls.github, pull, f"{words}\n\n{mark}", mark)
-        if await post_question(self._parts, job, workspace, str(self._say.script_unchanged())):
+        if await post_question(self._parts, spec, workspace, str(self._say.script_unchanged())):
             return AttemptResult(AgentAttemptEnding.ASKED, "it needs no change")
         return AttemptResult(AgentAttemptEnding.NO_CHANGE, "nothing was changed")

@@ -19,18 +19,18 @@ SEND_INTERVAL_SECONDS = 1.0
 class TranscriptSender:
     """Follows the log, and sends it in numbered chunks, so that a chunk that is sent twice is stored once."""
 
-    def __init__(self, parts: RunnerParts, job: runs.RunnerJob) -> None:
+    def __init__(self, parts: RunnerParts, spec: runs.AttemptSpec) -> None:
         self.tail = ""
         """The end of what was sent. So the bot knows whose code it may quote."""
         self._parts = parts
-        self._job = job
-        self._log = parts.folder.get_issue_files(job.item).log
+        self._spec = spec
+        self._log = parts.folder.get_issue_files(spec.item).log
         self._reader: LogReader | None = None
         self._stream = secrets.token_hex(8)
         self._chunk_count = 0
         self._unsent = deque[runs.AppendTranscript]()
         self._is_wanted = True
-        self._has_gap = job.resumed
+        self._has_gap = spec.resumed
 
     @contextmanager
     def follow_log(self) -> Iterator[None]:
@@ -38,7 +38,7 @@ class TranscriptSender:
         reader = LogReader(self._log)
         reader.read_new_lines()
         self._reader = reader
-        add_to_log(self._log, f"=== attempt {self._job.attempt}")
+        add_to_log(self._log, f"=== attempt {self._spec.attempt}")
         self._queue_new_lines(is_last=False)
         try:
             yield
@@ -68,13 +68,13 @@ class TranscriptSender:
             self._has_gap = True
             return
         # Masked before it is cut, since half a secret would not be found.
-        text = self._parts.gather_secrets(self._job).mask("".join(f"{line}\n" for line in lines))
+        text = self._parts.gather_secrets(self._spec).mask("".join(f"{line}\n" for line in lines))
         size = runs.MAX_TRANSCRIPT_CHUNK_CHARS
         for start in range(0, max(len(text), int(is_last)), size):
             chunk = runs.AppendTranscript(
                 profile=self._parts.profile.name,
-                item=self._job.item,
-                token=self._job.token,
+                item=self._spec.item,
+                token=self._spec.token,
                 stream=self._stream,
                 number=self._chunk_count,
                 text=text[start : start + size],
@@ -101,11 +101,11 @@ class TranscriptSender:
                 self.tail = self.tail.partition("\n")[2] or self.tail
 
     def _report_failure(self, failure: OperationFailed) -> None:
-        item = self._job.item
+        item = self._spec.item
         detail = (
             f"The dashboard's transcript of {item} stays incomplete, since {str(failure).rstrip('.')}. "
             f"The attempt is not affected, and `ecos run logs '{item}'` has its output."
         )
         with suppress(OSError):  # A closed output must not stop the attempt here: the next report raises it.
-            detail = self._parts.gather_secrets(self._job).mask(detail)
+            detail = self._parts.gather_secrets(self._spec).mask(detail)
             self._parts.report(RunnerEvent(event="notice", detail=detail, item=item))

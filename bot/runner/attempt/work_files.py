@@ -7,22 +7,22 @@ from bot.runner.git.program import Git
 from bot.runner.parts import RunnerParts
 from bot.runner.testing.changed_files import check_changed_files
 from bot.runner.testing.earlier_tests.starts import StartFinder
-from bot.runner_api.runs import RunnerJob
+from bot.runner_api.runs import AttemptSpec
 
 
-async def check_work_files(parts: RunnerParts, job: RunnerJob, target: CheckoutTarget) -> FileCheck:
+async def check_work_files(parts: RunnerParts, spec: AttemptSpec, target: CheckoutTarget) -> FileCheck:
     """Return the check of the commit ``target``, with the faults that remain of its issue. Raises Outage, OSError."""
     git = parts.workspaces.get_clone(target.base.remote).git
-    if job.is_persons_pull:  # Its repair is to mend what the person has broken too.
+    if spec.is_persons_pull:  # Its repair is to mend what the person has broken too.
         return await _check_whole_branch(git, target)
     starts = await StartFinder(parts.workspaces, target).find_starts(target.commit)
     # A merge with conflicts has two starts, and what either had broken is not the agent's doing.
     checks = [await check_changed_files(git, start, target.commit, parts.limited_processes) for start in starts]
     own = min(checks, key=lambda check: check.broken_count)
-    earlier = get_earlier_check(job)
+    earlier = get_earlier_check(spec)
     if not (earlier and earlier.broken):
         return own
-    return add_remaining_faults(own, earlier, await _check_whole_branch(git, target), is_joint=bool(job.joint))
+    return add_remaining_faults(own, earlier, await _check_whole_branch(git, target), is_joint=bool(spec.joint))
 
 
 async def _check_whole_branch(git: Git, target: CheckoutTarget) -> FileCheck:
@@ -30,9 +30,9 @@ async def _check_whole_branch(git: Git, target: CheckoutTarget) -> FileCheck:
     return await check_changed_files(git, fork, target.commit)
 
 
-def get_earlier_check(job: RunnerJob) -> FileCheck | None:
-    """Return the newest check among the commits that were published for the issue of ``job``."""
-    checks = (row.files for row in reversed(job.judged_commits) if row.issue == job.number)
+def get_earlier_check(spec: AttemptSpec) -> FileCheck | None:
+    """Return the newest check among the commits that were published for the issue of ``spec``."""
+    checks = (row.files for row in reversed(spec.judged_commits) if row.issue == spec.number)
     return next(filter(None, checks), None)
 
 

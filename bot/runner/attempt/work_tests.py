@@ -13,7 +13,7 @@ from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import CommitProof, EarlierTestsCheck, FileCheck
 from bot.runner.agents.call_secrets import build_secret_variables
 from bot.runner.agents.installed_programs import is_installed_in
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.attempt.claim import AttemptClaim
@@ -60,9 +60,9 @@ class PassedWork:
 
 @dataclass(frozen=True, slots=True)
 class WorkspaceSetUp:
-    """A workspace after its set-up, with the ``job`` that starts its agent, script or commands."""
+    """A workspace after its set-up, with the ``launch_spec`` that starts its agent, script or commands."""
 
-    job: LaunchJob
+    launch_spec: LaunchSpec
     surroundings: Surroundings
     failure: SetUpFailure | None = None
     """What has ended the set-up early, so that packages and links may be missing."""
@@ -77,18 +77,18 @@ class WorkTester:
         self._parts = parts
         self._claim = claim
         self._blame = blame
-        self._job = claim.job
-        files = parts.folder.get_issue_files(claim.job.item)
+        self._spec = claim.spec
+        files = parts.folder.get_issue_files(claim.spec.item)
         self._commit_tester = CommitTester(parts, files, files.log)
-        is_retest = "dependency-changed" in claim.job.needs_repair
-        self._siblings = SiblingFetcher(parts, claim.job.repository, merges_bases=is_retest)
+        is_retest = "dependency-changed" in claim.spec.needs_repair
+        self._siblings = SiblingFetcher(parts, claim.spec.repository, merges_bases=is_retest)
         self._persons_failures: dict[str, AttemptResult | None] = {}
 
     async def place_surroundings(self, workspace: Workspace) -> Surroundings:
         """Fetch what the workspace's files need of other repositories, and put the siblings beside it."""
         siblings = await self._siblings.fetch(workspace.issues)
         surroundings = await gather_surroundings(
-            self._parts, self._job.repository, workspace.remote, workspace.commit_to_set_up, siblings
+            self._parts, self._spec.repository, workspace.remote, workspace.commit_to_set_up, siblings
         )
         await workspace.place_siblings(siblings, [row.sibling for row in surroundings.stand_ins])
         await self._blame.choose_local_files(workspace, siblings)
@@ -98,28 +98,30 @@ class WorkTester:
         """Prepare the workspace, and run the set-up and the links if that is due."""
         self._claim.activity = "setting up"
         base = self._blame.get_base(workspace)
-        job = self._parts.build_launch_job(self._job, workspace)
-        prepare = partial(prepare_checkout, workspace, job, surroundings, base.local_files)
+        launch_spec = self._parts.build_launch_spec(self._spec, workspace)
+        prepare = partial(prepare_checkout, workspace, launch_spec, surroundings, base.local_files)
         try:
-            job = await prepare(SiblingBuilder(self._parts, base, surroundings).provide_archives)
+            launch_spec = await prepare(SiblingBuilder(self._parts, base, surroundings).provide_archives)
         except BuildFailed as error:
-            job = await prepare()  # The agent starts all the same if the failure is the work's.
+            launch_spec = await prepare()  # The agent starts all the same if the failure is the work's.
             set_up = SetUpRun(error.failure)
         else:
-            set_up = await _run_set_up_if_due(workspace, job, surroundings)
-        job = replace(job, variables={**job.variables, **build_secret_variables(job, base.local_files)})
+            set_up = await _run_set_up_if_due(workspace, launch_spec, surroundings)
+        launch_spec = replace(
+            launch_spec, variables={**launch_spec.variables, **build_secret_variables(launch_spec, base.local_files)}
+        )
         result = None
         if failure := set_up.failure:
             result = await self._blame.judge_set_up(workspace, failure, surroundings.files) or _blame_set_up(failure)
-        return WorkspaceSetUp(job, surroundings, set_up.last_failure, result)
+        return WorkspaceSetUp(launch_spec, surroundings, set_up.last_failure, result)
 
     async def describe_old_failures(self, workspace: Workspace) -> str:
         """Say what is known to fail before the work and need not pass, and why it fails. Nothing is run."""
         # After a failed test of the merge, what the plan has broken on the base must pass too.
-        if self._parts.profile.tests_first or self._job.commits_before_plan:
+        if self._parts.profile.tests_first or self._spec.commits_before_plan:
             return ""
         # What a person's commits have broken is no old failure.
-        tip = None if self._job.is_persons_pull else self._find_branch_tip(workspace)
+        tip = None if self._spec.is_persons_pull else self._find_branch_tip(workspace)
         run = await self._recall_start(workspace, tip)
         return describe_known_failures(run) if run and not makes_work_wait(run) else ""
 
@@ -136,7 +138,7 @@ class WorkTester:
     def _has_only_persons_work(self, workspace: Workspace) -> bool:
         """Return whether the files are a person's pull request with its base, without conflicts or an agent's work."""
         is_untouched = not workspace.has_unpublished_commit and workspace.commit_to_set_up == workspace.commit
-        return self._job.is_persons_pull and is_untouched
+        return self._spec.is_persons_pull and is_untouched
 
     async def find_failure_of_persons_work(
         self, workspace: Workspace, surroundings: Surroundings
@@ -157,7 +159,7 @@ class WorkTester:
     ) -> PassedWork | AttemptResult:
         """Test ``commit``, which has the workspace's files, in a fresh checkout. Return a result if that fails."""
         profile = self._parts.profile
-        repository = self._job.repository
+        repository = self._spec.repository
         if not (profile.setup_commands_for(repository) or profile.test_commands_for(repository)):
             return PassedWork(surroundings)
         target = self.build_target(workspace, commit)
@@ -175,7 +177,7 @@ class WorkTester:
                     self._parts,
                     target.base,
                     self._commit_tester.log,
-                    dict(self._job.commits_before_plan),
+                    dict(self._spec.commits_before_plan),
                 ),
             ),
         ).judge()
@@ -200,11 +202,11 @@ class WorkTester:
 
     async def check_files(self, workspace: Workspace, commit: str) -> FileCheck:
         """Hold the files that ``commit`` changes against their earlier versions."""
-        return await check_work_files(self._parts, self._job, self.build_target(workspace, commit))
+        return await check_work_files(self._parts, self._spec, self.build_target(workspace, commit))
 
     def build_target(self, workspace: Workspace, commit: str) -> CheckoutTarget:
         base = self._blame.get_base(workspace)
-        return CheckoutTarget(name_test_checkout(self._job.number), workspace.branch, commit, base)
+        return CheckoutTarget(name_test_checkout(self._spec.number), workspace.branch, commit, base)
 
     def _find_branch_tip(self, workspace: Workspace) -> CheckoutTarget | None:
         """Return the published commit that the work adds to, unless the base or a revert comes in with the work."""
@@ -251,24 +253,24 @@ class WorkTester:
         if set_up.result:
             return set_up.result
         self._claim.activity = "testing"
-        job = set_up.job
+        launch_spec = set_up.launch_spec
         async with workspace.discard_test_writes():
-            run = await self._commit_tester.run_in_workspace(extra_runs.target, job)
+            run = await self._commit_tester.run_in_workspace(extra_runs.target, launch_spec)
         if not run.has_passed:
             return None
         judgement = Judgement(run, withheld_files=extra_runs.target.base.local_files.withheld_names)
-        return await self._describe_pass(judgement, replace(extra_runs, workspace_job=job))
+        return await self._describe_pass(judgement, replace(extra_runs, workspace_spec=launch_spec))
 
     async def _describe_pass(self, judgement: Judgement, extra_runs: ExtraRuns) -> PassedWork:
         """Return the result of acceptable work, together with what the earlier tests say."""
-        only_in_workspace = extra_runs.workspace_job is not None
+        only_in_workspace = extra_runs.workspace_spec is not None
         # On a plan's branch, what earlier issues have mended is not this one's merit.
-        tip = self._find_branch_tip(extra_runs.workspace) if self._job.joint and not self._job.repair_number else None
+        tip = self._find_branch_tip(extra_runs.workspace) if self._spec.joint and not self._spec.repair_number else None
         start = None if only_in_workspace else await self._recall_start(extra_runs.workspace, tip)
         check = await self._check_earlier_tests(judgement.run, extra_runs)
         if check and check.changed_files and not check.agent_reason:
-            summary = self._parts.get_agent_summary(self._job)
-            check = replace(check, agent_reason=summary.read_reason_for_changed_tests(self._job.repair_number))
+            summary = self._parts.get_agent_summary(self._spec)
+            check = replace(check, agent_reason=summary.read_reason_for_changed_tests(self._spec.repair_number))
         proof = CommitProof(
             earlier_tests=check,
             test_output=judgement.run.output,
@@ -282,34 +284,34 @@ class WorkTester:
         return await read_uncovered_folders(
             git=self._parts.workspaces.get_clone(workspace.remote).git,
             commit=extra_runs.target.commit if extra_runs.is_built else workspace.published_commit,
-            commands=self._parts.profile.test_commands_for(self._job.repository),
+            commands=self._parts.profile.test_commands_for(self._spec.repository),
         )
 
     async def _check_earlier_tests(self, run: SuiteRun, extra_runs: ExtraRuns) -> EarlierTestsCheck | None:
-        job = self._job
+        spec = self._spec
         workspace = extra_runs.workspace
-        if not self._parts.profile.test_commands_for(job.repository):
+        if not self._parts.profile.test_commands_for(spec.repository):
             return None
         report = run.report_without_failed
         if extra_runs.is_built:
-            return await WorkChecker(job, extra_runs, extra_runs.target.commit, run, report).check()
+            return await WorkChecker(spec, extra_runs, extra_runs.target.commit, run, report).check()
         # No commit was built, since GitHub has the work already.
         commit = workspace.published_commit
-        push = job.earlier_push if job.earlier_push and job.earlier_push.commit == commit else None
+        push = spec.earlier_push if spec.earlier_push and spec.earlier_push.commit == commit else None
         if push and push.proof and push.proof.earlier_tests:
             return push.proof.earlier_tests
-        if job.repair_number and not push:
+        if spec.repair_number and not push:
             return None
         is_tested = commit == workspace.commit  # Other issues may have joined since.
         report = report if is_tested or report.had_no_test else RunReport()
-        return await WorkChecker(job, extra_runs, commit, run, report).check()
+        return await WorkChecker(spec, extra_runs, commit, run, report).check()
 
 
-async def _run_set_up_if_due(workspace: Workspace, job: LaunchJob, surroundings: Surroundings) -> SetUpRun:
-    if job.local_files_failure or not (workspace.needs_setup and job.setup_commands):
-        return SetUpRun(job.local_files_failure)
+async def _run_set_up_if_due(workspace: Workspace, launch_spec: LaunchSpec, surroundings: Surroundings) -> SetUpRun:
+    if launch_spec.local_files_failure or not (workspace.needs_setup and launch_spec.setup_commands):
+        return SetUpRun(launch_spec.local_files_failure)
     await workspace.begin_set_up()
-    set_up = await run_set_up(job, surroundings)
+    set_up = await run_set_up(launch_spec, surroundings)
     if set_up.failure:
         await workspace.undo_set_up()
     else:

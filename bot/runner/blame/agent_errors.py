@@ -38,20 +38,20 @@ class FailureSignature:
     """The last lines of the agent's output."""
 
 
-def _normalize_output(output: str, job: launch.LaunchJob) -> list[str]:
-    """Return the lines of ``output`` without the job's folders, and with one word for all numbers and ids."""
-    for folder in (job.workspace, *job.siblings, job.folder):
+def _normalize_output(output: str, launch_spec: launch.LaunchSpec) -> list[str]:
+    """Return the lines of ``output`` without the launch's folders, and with one word for all numbers and ids."""
+    for folder in (launch_spec.workspace, *launch_spec.siblings, launch_spec.folder):
         output = output.replace(str(folder), "").replace(folder.as_posix(), "")
     lines = (" ".join(line.split()) for line in _VARYING_WORD_PATTERN.sub("0", output).splitlines())
     return [*filter(None, lines)]
 
 
-def build_agent_failure_signature(ending: supervise.ProgramEnding, job: launch.LaunchJob) -> FailureSignature:
+def build_agent_failure_signature(ending: supervise.ProgramEnding, launch_spec: launch.LaunchSpec) -> FailureSignature:
     """Build the signature of an agent's failure from its last lines only, since the earlier ones are about its task."""
     if ending.kind == "silent":
         # It has named no error. Its tool is left out, since an outage also silences a tool that asks the model.
         return FailureSignature(ending.kind, ())
-    lines = _normalize_output(ending.printed, job)
+    lines = _normalize_output(ending.printed, launch_spec)
     return FailureSignature(ending.detail, tuple(lines[-_AGENT_ERROR_LINES:]))
 
 
@@ -68,24 +68,26 @@ def reads_like_outage(words: str) -> bool:
     return bool(_ERROR_OPENING_PATTERN.match(words) and _SERVICE_WORD_PATTERN.search(words.partition("\n")[0]))
 
 
-def has_ended_well(ending: supervise.ProgramEnding, job: launch.LaunchJob, *, is_answer_of_model: bool) -> bool:
+def has_ended_well(
+    ending: supervise.ProgramEnding, launch_spec: launch.LaunchSpec, *, is_answer_of_model: bool
+) -> bool:
     """Return whether an agent has finished, as far as can be told without a probe.
 
     Some agents exit normally in an outage. Their last lines then speak of a network or a service.
     """
     if ending.kind != "exited":
         return False
-    last_lines = build_agent_failure_signature(ending, job).lines
+    last_lines = build_agent_failure_signature(ending, launch_spec).lines
     return is_answer_of_model or not any(map(_SERVICE_WORD_PATTERN.search, last_lines))
 
 
-def may_have_lost_gateway(ending: supervise.ProgramEnding, job: launch.LaunchJob) -> bool:
+def may_have_lost_gateway(ending: supervise.ProgramEnding, launch_spec: launch.LaunchSpec) -> bool:
     """Return whether an agent has ended as one does whose gateway is down: in silence, or with an error about it."""
     if ending.kind == "silent":
         return not ending.silent_tool
     last_lines = list_filled_lines(ending.printed)[-_AGENT_ERROR_LINES:]
     if ending.kind == "exited":
-        has_summary = SUMMARY_END_MARKER in ending.printed or SummaryStore(job.folder).file.is_file()
+        has_summary = SUMMARY_END_MARKER in ending.printed or SummaryStore(launch_spec.folder).file.is_file()
         return not has_summary and any(map(reads_like_outage, last_lines))
     return ending.kind == "crashed" and any(map(_SERVICE_WORD_PATTERN.search, last_lines))
 

@@ -31,7 +31,7 @@ from bot.runner.testing.env_examples import list_unlisted_env_files
 from bot.runner.testing.results import SuiteRun
 from bot.runner.testing.wording import explain_failed_run, explain_set_up_failure
 from bot.runner_api.pins import FailedCommand
-from bot.runner_api.runs import RunnerJob
+from bot.runner_api.runs import AttemptSpec
 from bot.toolchains.toolchain import ProjectFiles
 
 
@@ -41,10 +41,10 @@ class FailureJudge:
     Each method returns the attempt's result if the work is not to blame, and otherwise ``None``.
     """
 
-    def __init__(self, parts: RunnerParts, job: RunnerJob, probe_progress: ProgramProgress) -> None:
+    def __init__(self, parts: RunnerParts, spec: AttemptSpec, probe_progress: ProgramProgress) -> None:
         self._parts = parts
-        self._job = job
-        self._log = parts.folder.get_issue_files(job.item).log
+        self._spec = spec
+        self._log = parts.folder.get_issue_files(spec.item).log
         file = parts.folder.get_failures_path(parts.profile.name)
         self._failures = AgentFailures(file, parts.workspaces.git)
         self._known_outage = self._failures.find_outage()
@@ -52,33 +52,35 @@ class FailureJudge:
         self._local_files = LocalFiles()
 
     async def judge_agent(
-        self, job: launch.LaunchJob, ending: supervise.ProgramEnding, *, did_work: bool, is_decisive: bool
+        self, launch_spec: launch.LaunchSpec, ending: supervise.ProgramEnding, *, did_work: bool, is_decisive: bool
     ) -> AttemptResult | None:
         """Return a result that does not count against the issue if the agent failed because of its profile.
 
-        Call this after each run of the agent. ``job`` has what is left of the attempt's time and money.
+        Call this after each run of the agent. ``launch_spec`` has what is left of the attempt's time and money.
         """
-        item = self._job.item
-        probe = partial(self._run_probe, job) if self._may_run_probe(job) else None
+        item = self._spec.item
+        probe = partial(self._run_probe, launch_spec) if self._may_run_probe(launch_spec) else None
         if did_work and ending.kind == "exited":
             await self._failures.record_success(item, self._known_outage, probe)
             return None
-        attempt = FailedAttempt(item, self._job.token, build_agent_failure_signature(ending, job))
+        attempt = FailedAttempt(item, self._spec.token, build_agent_failure_signature(ending, launch_spec))
         tokens = await self._failures.blame_profile(attempt, probe, did_work=did_work, is_decisive=is_decisive)
         if not tokens:
             return None
         detail = f"{ending.detail}, and does no better on a trivial task, so this uses up no attempt"
         return AttemptResult(AgentAttemptEnding.AGENT_FAILED, detail, give_back=tuple(tokens))
 
-    def _may_run_probe(self, job: launch.LaunchJob) -> bool:
-        """Return whether ``job`` has time and money left for a probe, and this is not the day's last attempt."""
-        is_spent = any(remainder is not None and remainder <= 0 for remainder in (job.minutes, job.dollars))
-        return not (is_spent or self._job.is_last_today)
+    def _may_run_probe(self, launch_spec: launch.LaunchSpec) -> bool:
+        """Return whether time and money are left for a probe, and this is not the day's last attempt."""
+        is_spent = any(
+            remainder is not None and remainder <= 0 for remainder in (launch_spec.minutes, launch_spec.dollars)
+        )
+        return not (is_spent or self._spec.is_last_today)
 
-    async def _run_probe(self, job: launch.LaunchJob, item: str) -> FailureSignature | None:
+    async def _run_probe(self, launch_spec: launch.LaunchSpec, item: str) -> FailureSignature | None:
         """Give the agent the trivial task, and return its failure, or ``None`` if it passes."""
-        add_to_log(job.log, "=== a trivial task, to see whether the agent can work at all")
-        probe = replace(prepare_probe(job), variables={**job.variables, "ECOS_ITEM": item})
+        add_to_log(launch_spec.log, "=== a trivial task, to see whether the agent can work at all")
+        probe = replace(prepare_probe(launch_spec), variables={**launch_spec.variables, "ECOS_ITEM": item})
         return await run_probe(probe, self._parts.workspaces.git, self._probe_progress)
 
     async def judge_set_up(
@@ -88,10 +90,10 @@ class FailureJudge:
 
         ``files`` are those on which it has failed.
         """
-        if self._job.despite_base:
+        if self._spec.despite_base:
             return None
         base = replace(self.get_base(workspace), with_stand_ins=failure.is_link)
-        has_unmerged_work = self._job.joint or failure.has_stand_ins
+        has_unmerged_work = self._spec.joint or failure.has_stand_ins
         if workspace.commit == base.commit and not has_unmerged_work:  # It ran on the base.
             return await self._blame_set_up(base, failure)
         now = time.time()
@@ -101,7 +103,7 @@ class FailureJudge:
 
     async def judge_base_without_result(self, workspace: Workspace, base_run: SuiteRun) -> AttemptResult | None:
         """Return the result for failing work of which nothing can be compared with ``base_run``."""
-        if self._job.despite_base:
+        if self._spec.despite_base:
             return None
         base = self.get_base(workspace)
         if base_run.set_up_failure:
@@ -143,7 +145,7 @@ class FailureJudge:
 
     def get_base(self, workspace: Workspace) -> BaseCommit:
         return BaseCommit(
-            self._job.repository,
+            self._spec.repository,
             workspace.remote,
             workspace.base,
             workspace.base_commit,

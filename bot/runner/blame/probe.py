@@ -37,45 +37,49 @@ class ProbeOutcome:
     has_changes: bool
 
 
-def prepare_probe(job: launch.LaunchJob) -> launch.LaunchJob:
-    """Return ``job`` with folders of its own, so that the probe touches nothing of the issue's work."""
-    folder = job.folder / "trial"
-    max_minutes = PROBE_MINUTES + job.profile.silence / 60
-    minutes = max_minutes if job.minutes is None else min(job.minutes, max_minutes)
-    return replace(job, folder=folder, workspace=folder / "work", minutes=minutes, siblings=(), failed_output=None)
+def prepare_probe(launch_spec: launch.LaunchSpec) -> launch.LaunchSpec:
+    """Return ``launch_spec`` with folders of its own, so that the probe touches nothing of the issue's work."""
+    folder = launch_spec.folder / "trial"
+    max_minutes = PROBE_MINUTES + launch_spec.profile.silence / 60
+    minutes = max_minutes if launch_spec.minutes is None else min(launch_spec.minutes, max_minutes)
+    return replace(
+        launch_spec, folder=folder, workspace=folder / "work", minutes=minutes, siblings=(), failed_output=None
+    )
 
 
-async def run_probe(job: launch.LaunchJob, git: Git, progress: ProgramProgress) -> FailureSignature | None:
-    """Run the trivial task with a job from :func:`prepare_probe`, and return how the agent failed.
+async def run_probe(launch_spec: launch.LaunchSpec, git: Git, progress: ProgramProgress) -> FailureSignature | None:
+    """Run the trivial task with a launch spec from :func:`prepare_probe`, and return how the agent failed.
 
     The result is ``None`` if the agent changed anything, however it ended.
     """
-    outcome = await run_in_scratch_repository(job, git, progress)
-    return None if outcome.has_changes else build_agent_failure_signature(outcome.ended, job)
+    outcome = await run_in_scratch_repository(launch_spec, git, progress)
+    return None if outcome.has_changes else build_agent_failure_signature(outcome.ended, launch_spec)
 
 
 async def does_probe_fail_alike(
-    job: launch.LaunchJob, ending: supervise.ProgramEnding, git: Git, progress: ProgramProgress
+    launch_spec: launch.LaunchSpec, ending: supervise.ProgramEnding, git: Git, progress: ProgramProgress
 ) -> bool:
     """Return whether the trivial task fails like ``ending``. The agent has then not reached its model."""
-    failure = await run_probe(prepare_probe(job), git, progress)
-    return bool(failure and is_same_error(failure, build_agent_failure_signature(ending, job)))
+    failure = await run_probe(prepare_probe(launch_spec), git, progress)
+    return bool(failure and is_same_error(failure, build_agent_failure_signature(ending, launch_spec)))
 
 
-async def run_in_scratch_repository(job: launch.LaunchJob, git: Git, progress: ProgramProgress) -> ProbeOutcome:
+async def run_in_scratch_repository(
+    launch_spec: launch.LaunchSpec, git: Git, progress: ProgramProgress
+) -> ProbeOutcome:
     """Create the scratch repository anew, and run the agent there with the trivial task."""
-    await supervise.end_leftover_processes(job)
-    await _create_scratch_repository(job, git)
-    ending = await supervise.run_agent(job, PROBE_PROMPT, progress)
-    return ProbeOutcome(ending, await asyncio.to_thread(_has_changes, job.workspace))
+    await supervise.end_leftover_processes(launch_spec)
+    await _create_scratch_repository(launch_spec, git)
+    ending = await supervise.run_agent(launch_spec, PROBE_PROMPT, progress)
+    return ProbeOutcome(ending, await asyncio.to_thread(_has_changes, launch_spec.workspace))
 
 
-async def _create_scratch_repository(job: launch.LaunchJob, git: Git) -> None:
-    await asyncio.to_thread(remove_tree, job.workspace)
-    for folder in (job.folder.parent, job.folder, job.workspace):
+async def _create_scratch_repository(launch_spec: launch.LaunchSpec, git: Git) -> None:
+    await asyncio.to_thread(remove_tree, launch_spec.workspace)
+    for folder in (launch_spec.folder.parent, launch_spec.folder, launch_spec.workspace):
         make_private_folder(folder)
-    (job.workspace / _README).write_bytes(_README_TEXT)
-    scratch_git = git.in_folder(job.workspace, GIT_CONFIG_GLOBAL=NULL_DEVICE, GIT_CONFIG_NOSYSTEM="1")
+    (launch_spec.workspace / _README).write_bytes(_README_TEXT)
+    scratch_git = git.in_folder(launch_spec.workspace, GIT_CONFIG_GLOBAL=NULL_DEVICE, GIT_CONFIG_NOSYSTEM="1")
     await scratch_git("init", "--quiet", "--template=", "--initial-branch=main")
     for key, value in _AUTHOR_SETTINGS.items():
         await scratch_git("config", key, value)

@@ -84,12 +84,12 @@ class DiskGuard:
         """
         claim = attempt.claim
         detail = f"the disk had only {shortage.describe()}, so this uses up no attempt"
-        files = self._parts.folder.get_issue_files(attempt.job.item)
+        files = self._parts.folder.get_issue_files(attempt.spec.item)
         add_to_log(files.log, detail)
         saved = files.read_saved_attempt()
         has_finished_work = bool(claim.unpublished_work_path) and not (saved.before or saved.error)
         if claim.stage == "push" or (claim.stage == "judge" and has_finished_work):
             with suppress(OSError):  # The next attempt then starts the agent again.
-                files.save_attempt(replace(saved, unpushed_turn=attempt.job.repair_number, failure=detail, output=""))
+                files.save_attempt(replace(saved, unpushed_turn=attempt.spec.repair_number, failure=detail, output=""))
             return result._replace(ending=AgentAttemptEnding.PUSH_FAILED, detail=detail, base=None, failed_command=None)
         return AttemptResult(AgentAttemptEnding.CLONE_FAILED, detail)

@@ -11,7 +11,7 @@ import httpx2
 from bot.config.agent_settings import AgentSettings, read_gateway_address
 from bot.runner.agents.fence.disk import LocalDisk
 from bot.runner.agents.fence.mounts import plan_fence
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.system.network.proxies import LOOPBACK_HOSTS, matches_no_proxy, parse_proxy_address
 from bot.toolchains.toolchain import Link
 
@@ -30,14 +30,18 @@ class Gateway:
         return self.url.netloc.decode()
 
 
-def find_gateway(job: LaunchJob) -> Gateway | None:
-    """Return the gateway that the operator's own settings name for the agent of ``job``. Raises CannotStart."""
-    profile = job.profile
+def find_gateway(launch_spec: LaunchSpec) -> Gateway | None:
+    """Return the gateway that the operator's own settings name for the agent of ``launch_spec``. Raises CannotStart."""
+    profile = launch_spec.profile
     if profile.script or profile.wrapper:  # A wrapper may have another network, and another home folder.
         return None
-    variables = replace(job, link=Link()).build_environment(agent=True)  # A link's variables come from repositories.
+    variables = replace(launch_spec, link=Link()).build_environment(
+        agent=True
+    )  # A link's variables come from repositories.
     settings = AgentSettings(
-        words=(*profile.command, *profile.arguments), variables=variables, may_read=partial(_is_operators_file, job)
+        words=(*profile.command, *profile.arguments),
+        variables=variables,
+        may_read=partial(_is_operators_file, launch_spec),
     )
     url = _parse_address(read_gateway_address(profile.name, settings))
     if url is None:
@@ -49,17 +53,23 @@ def find_gateway(job: LaunchJob) -> Gateway | None:
     return Gateway(url, proxy) if proxy and not proxy.userinfo else None
 
 
-def _is_operators_file(job: LaunchJob, path: Path) -> bool:
+def _is_operators_file(launch_spec: LaunchSpec, path: Path) -> bool:
     """Return whether ``path`` lies outside all that came from a repository, and where the agent can read it."""
     if not path.is_absolute():
         return False
-    foreign_folders = (job.workspace, job.clone, job.folder, *job.siblings, *job.borrowed)
+    foreign_folders = (
+        launch_spec.workspace,
+        launch_spec.clone,
+        launch_spec.folder,
+        *launch_spec.siblings,
+        *launch_spec.borrowed,
+    )
     if any(path.resolve().is_relative_to(folder.resolve()) for folder in foreign_folders):
         return False
-    if not job.profile.bubblewrap:
+    if not launch_spec.profile.bubblewrap:
         return True
     disk = LocalDisk()
-    return plan_fence(job.build_fence_request(agent=True), disk).find_hidden_stop(str(path), disk) is None
+    return plan_fence(launch_spec.build_fence_request(agent=True), disk).find_hidden_stop(str(path), disk) is None
 
 
 def _parse_address(address: str) -> httpx2.URL | None:

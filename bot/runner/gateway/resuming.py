@@ -10,7 +10,7 @@ from copy import replace
 from bot.runner.agents import supervise
 from bot.runner.agents.activity import show_wait_for_gateway
 from bot.runner.agents.cost_estimate import estimate_cost
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.loops.watch import list_written_files
 from bot.runner.agents.progress import ProgramProgress
@@ -26,14 +26,16 @@ MAX_WAIT_SECONDS = 30 * 60
 """After this wait the agent is started although the probe still fails, since only the agent can refute the probe."""
 
 
-async def run_agent_through_outages(job: LaunchJob, prompt: str, progress: ProgramProgress) -> supervise.ProgramEnding:
+async def run_agent_through_outages(
+    launch_spec: LaunchSpec, prompt: str, progress: ProgramProgress
+) -> supervise.ProgramEnding:
     """Run the agent as :func:`supervise.run_agent` does. ``progress`` gets the time and the cost of all its starts."""
-    gateway = await asyncio.to_thread(find_gateway, job)
+    gateway = await asyncio.to_thread(find_gateway, launch_spec)
     if gateway is None:
-        return await supervise.run_agent(job, prompt, progress)
-    run = _ResumedRun(GatewayWatch(gateway, job.profile.name), progress)
+        return await supervise.run_agent(launch_spec, prompt, progress)
+    run = _ResumedRun(GatewayWatch(gateway, launch_spec.profile.name), progress)
     try:
-        return await run.run_to_end(job, prompt)
+        return await run.run_to_end(launch_spec, prompt)
     finally:
         run.settle_cost()
 
@@ -47,40 +49,48 @@ class _ResumedRun:
         self._starts: list[ProgramProgress] = []
         """The time and the cost of each start that has ended."""
 
-    async def run_to_end(self, job: LaunchJob, prompt: str) -> supervise.ProgramEnding:
+    async def run_to_end(self, launch_spec: LaunchSpec, prompt: str) -> supervise.ProgramEnding:
         progress = self._progress
         started_at = time.time()
         note = ""
         while True:
             outage_count = self._watch.outage_count
-            ending = await self._run_once(job, prompt + note)
-            if not await self._was_cut_off(ending, job, outage_count):
+            ending = await self._run_once(launch_spec, prompt + note)
+            if not await self._was_cut_off(ending, launch_spec, outage_count):
                 return ending
-            written_files = await asyncio.to_thread(list_written_files, job.workspace, started_at)
+            written_files = await asyncio.to_thread(list_written_files, launch_spec.workspace, started_at)
             if written_files or progress.has_called_tool:
                 note = render_interruption_section(written_files)
             if self._starts[-1].dollars is None and not progress.may_have_reached_model:
                 self._starts[-1].dollars = 0
             silent_seconds = progress.silent_seconds
             self._book_starts()
-            if not self._limit_to_remainder(job):
+            if not self._limit_to_remainder(launch_spec):
                 return replace(ending, kind="limit", detail="the agent had used up its allowance before an outage")
-            add_to_log(job.log, f"--- an outage of {self._watch.gateway.name} cut the agent off, so it starts again")
+            add_to_log(
+                launch_spec.log, f"--- an outage of {self._watch.gateway.name} cut the agent off, so it starts again"
+            )
             with show_wait_for_gateway(self._watch.gateway.name, silent_seconds):
                 await self._watch.wait_for_return(MAX_WAIT_SECONDS)
-            job = self._limit_to_remainder(job) or job  # A person may have changed a limit meanwhile.
+            launch_spec = (
+                self._limit_to_remainder(launch_spec) or launch_spec
+            )  # A person may have changed a limit meanwhile.
 
-    async def _run_once(self, job: LaunchJob, prompt: str) -> supervise.ProgramEnding:
+    async def _run_once(self, launch_spec: LaunchSpec, prompt: str) -> supervise.ProgramEnding:
         progress = self._progress
         watch_task = asyncio.create_task(self._watch.watch_silences(progress))
         try:
-            return await supervise.run_agent(job, prompt, progress)
+            return await supervise.run_agent(launch_spec, prompt, progress)
         finally:
             seconds = progress.alive - progress.earlier_seconds
-            self._starts.append(ProgramProgress(alive=seconds, dollars=progress.own_dollars, most_dollars=job.dollars))
+            self._starts.append(
+                ProgramProgress(alive=seconds, dollars=progress.own_dollars, most_dollars=launch_spec.dollars)
+            )
             await cancel_and_wait(watch_task)
 
-    async def _was_cut_off(self, ending: supervise.ProgramEnding, job: LaunchJob, earlier_outage_count: int) -> bool:
+    async def _was_cut_off(
+        self, ending: supervise.ProgramEnding, launch_spec: LaunchSpec, earlier_outage_count: int
+    ) -> bool:
         """Return whether the start that ended with ``ending`` has failed because the gateway was down."""
         watch = self._watch
         progress = self._progress
@@ -89,7 +99,7 @@ class _ResumedRun:
             return False
         if progress.outage and ending.kind in ("silent", "crashed"):
             return True
-        if not may_have_lost_gateway(ending, job):
+        if not may_have_lost_gateway(ending, launch_spec):
             return False
         has_met_outage = ending.kind != "silent" and watch.outage_count > earlier_outage_count
         return has_met_outage or await watch.check()
@@ -104,8 +114,8 @@ class _ResumedRun:
         progress.own_dollars = 0
         progress.outage = None
 
-    def _limit_to_remainder(self, job: LaunchJob) -> LaunchJob | None:
-        """Return ``job`` with the time and money that are left, or ``None`` if either is used up."""
+    def _limit_to_remainder(self, launch_spec: LaunchSpec) -> LaunchSpec | None:
+        """Return ``launch_spec`` with the time and money that are left, or ``None`` if either is used up."""
         progress = self._progress
         minutes = None if progress.most_seconds is None else (progress.most_seconds - progress.alive) / 60
         dollars = None if progress.most_dollars is None else progress.most_dollars - (progress.dollars or 0)
@@ -113,7 +123,7 @@ class _ResumedRun:
             return None
         if dollars:  # A start that reported no cost is taken to have spent half of what it had.
             dollars /= 2 ** sum(start.dollars is None for start in self._starts)
-        return replace(job, minutes=minutes, dollars=dollars)
+        return replace(launch_spec, minutes=minutes, dollars=dollars)
 
     def settle_cost(self) -> None:
         """Add an estimate for each start that reported no cost. If none has reported any, the cost is unknown."""

@@ -45,7 +45,7 @@ async def end_abandoned_jobs(
 async def clean_up_job(files: IssueFiles, profile: AgentLaunchProfile, environment: Mapping[str, str]) -> None:
     """End what runs for the job that had ``files``, and remove its scratch folder. Call this with their lock."""
     folder = files.scratch
-    job = launch.LaunchJob(
+    launch_spec = launch.LaunchSpec(
         profile=profile,
         repository="",
         workspace=folder,
@@ -55,7 +55,7 @@ async def clean_up_job(files: IssueFiles, profile: AgentLaunchProfile, environme
         environment=environment,
     )
     with suppress(launch.CannotStart, OSError):  # The next job with these files tries again.
-        await supervise.end_leftover_processes(job)
-        await supervise.end_leftover_processes(prepare_probe(job))
+        await supervise.end_leftover_processes(launch_spec)
+        await supervise.end_leftover_processes(prepare_probe(launch_spec))
         await asyncio.to_thread(remove_tree, folder)
     remove_file(files.job_mark)

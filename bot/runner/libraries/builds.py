@@ -10,7 +10,7 @@ from copy import replace
 from dataclasses import dataclass
 from pathlib import Path
 
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.agents.variables.gathering import list_command_conditions
@@ -55,26 +55,28 @@ class SiblingBuilder:
     base: BaseCommit
     surroundings: Surroundings
 
-    async def provide_archives(self, job: LaunchJob) -> dict[str, bytes]:
+    async def provide_archives(self, launch_spec: LaunchSpec) -> dict[str, bytes]:
         """Return the archive of each stand-in and local build, by its path from the working tree.
 
         Raises BuildFailed, Outage, OSError and CannotStart.
         """
-        if job.grant_variables(agent=False).withheld_sources:  # The set-up, which would need them, does not run.
+        if launch_spec.grant_variables(
+            agent=False
+        ).withheld_sources:  # The set-up, which would need them, does not run.
             return {}
-        linked = self.surroundings.stand_ins if job.link.builds else ()
+        linked = self.surroundings.stand_ins if launch_spec.link.builds else ()
         wanted = (*linked, *self.surroundings.local_builds)
         planned: list[_PlannedBuild] = []
         for toolchain in TOOLCHAINS:
             if own := [row for row in wanted if row.pin.toolchain == toolchain.name]:
-                planned += await self._plan_builds(job, toolchain, own)
-        return await self._provide(job, planned)
+                planned += await self._plan_builds(launch_spec, toolchain, own)
+        return await self._provide(launch_spec, planned)
 
     async def _plan_builds(
-        self, job: LaunchJob, toolchain: Toolchain, wanted: Sequence[PinnedSibling]
+        self, launch_spec: LaunchSpec, toolchain: Toolchain, wanted: Sequence[PinnedSibling]
     ) -> list[_PlannedBuild]:
         profile = self.parts.profile
-        tree = job.workspace
+        tree = launch_spec.workspace
         rows = await self._add_own_libraries(toolchain, wanted)
         stand_ins = [
             StandIn(row.pin, row.library, tree.with_name(row.sibling.name), row.sibling.commit) for row in rows.values()
@@ -83,7 +85,7 @@ class SiblingBuilder:
         request = LinkRequest(tree, self.surroundings.files, list_root_commands(setup), stand_ins)
         builds = toolchain.plan_link(request).builds
         preparation = _list_preparation(toolchain, setup)
-        conditions = list_build_conditions(job, self.base)
+        conditions = list_build_conditions(launch_spec, self.base)
         planned: dict[str, _PlannedBuild] = {}
 
         def plan(package: str, users: tuple[str, ...]) -> _PlannedBuild:
@@ -121,25 +123,25 @@ class SiblingBuilder:
     def _clone_folder(self) -> Path:
         return self.parts.workspaces.get_clone(self.base.remote).folder
 
-    async def _provide(self, job: LaunchJob, builds: Iterable[_PlannedBuild]) -> dict[str, bytes]:
+    async def _provide(self, launch_spec: LaunchSpec, builds: Iterable[_PlannedBuild]) -> dict[str, bytes]:
         contents = {}
         for build in builds:
-            archive = await asyncio.to_thread(build.kept.read) or await self._build_and_keep(job, build)
+            archive = await asyncio.to_thread(build.kept.read) or await self._build_and_keep(launch_spec, build)
             contents[f"{locate_build(build.package)}/{archive.name}"] = archive.content
         return contents
 
-    async def _build_and_keep(self, job: LaunchJob, build: _PlannedBuild) -> Archive:
-        needed = await self._provide(job, build.needs)
+    async def _build_and_keep(self, launch_spec: LaunchSpec, build: _PlannedBuild) -> Archive:
+        needed = await self._provide(launch_spec, build.needs)
         async with self.parts.workspaces.git.take_lock(self._clone_folder / "builds.lock"):
             archive = await asyncio.to_thread(build.kept.read)  # Another slot may have built it meanwhile.
             if archive is None:
-                archive = await self._build(job, build, needed)
+                archive = await self._build(launch_spec, build, needed)
                 await asyncio.to_thread(build.kept.write, archive)
             return archive
 
-    async def _build(self, job: LaunchJob, build: _PlannedBuild, needed: Mapping[str, bytes]) -> Archive:
+    async def _build(self, launch_spec: LaunchSpec, build: _PlannedBuild, needed: Mapping[str, bytes]) -> Archive:
         base = self.base
-        add_to_log(job.log, f"=== a build of {build.package} at {build.sibling.commit[:12]}")
+        add_to_log(launch_spec.log, f"=== a build of {build.package} at {build.sibling.commit[:12]}")
         surroundings = replace(self.surroundings, stand_ins=(), move_variables={})
         target = CheckoutTarget("build", base.branch, base.commit, base)
         copies = {row.sibling.name: row.sibling for row in (build, *build.needs)}
@@ -147,25 +149,27 @@ class SiblingBuilder:
             tree = checkout.folder.tree
             # An agent may write into the folder of its issue.
             scratch = self._clone_folder / "build-scratch"
-            job = replace(job, workspace=tree, folder=scratch, siblings=checkout.folder.list_copies())
+            launch_spec = replace(launch_spec, workspace=tree, folder=scratch, siblings=checkout.folder.list_copies())
             # A local file may name the index. Without it, the build would take a stranger's package of the same name.
-            job = await prepare_checkout(PlainCheckout(checkout.tree, tree), job, surroundings, base.local_files)
+            launch_spec = await prepare_checkout(
+                PlainCheckout(checkout.tree, tree), launch_spec, surroundings, base.local_files
+            )
             checkout.write_files({path: text.encode() for path, text in build.files.items()} | {**needed})
             for command in build.preparation:
                 # It may fail for lack of a file that only the work has, and the build may not need it.
-                await run_set_up_command(job, surroundings, command)
-            failure = await run_set_up_command(job, surroundings, build.command)
+                await run_set_up_command(launch_spec, surroundings, command)
+            failure = await run_set_up_command(launch_spec, surroundings, build.command)
             if not failure and (archive := await asyncio.to_thread(_read_archive, tree, build.package)):
                 return archive
-        label = job.format_for_people(build.command)
+        label = launch_spec.format_for_people(build.command)
         failure = failure or SetUpFailure(build.command, label, "the set-up command has built no archive")
         raise BuildFailed(replace(failure, is_link=True, has_stand_ins=True))
 
 
-def list_build_conditions(job: LaunchJob, base: BaseCommit) -> tuple[object, ...]:
-    """Return what a kept build must share with ``job``. It may contain the secret variables and files that it had."""
-    profile = job.profile
-    variables = list_command_conditions(profile, job.environment, base.repository)
+def list_build_conditions(launch_spec: LaunchSpec, base: BaseCommit) -> tuple[object, ...]:
+    """Return what a kept build must share with ``launch_spec``. A build may contain its secret variables and files."""
+    profile = launch_spec.profile
+    variables = list_command_conditions(profile, launch_spec.environment, base.repository)
     return profile.name, variables, base.local_files.digest, profile.wrapper, profile.bubblewrap
 
 

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Protocol
 
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.local_sources import describe_unplaced_file
 from bot.runner.agents.log import add_to_log
 from bot.runner.git.local_files import LocalFiles, UnplacedFile, write_local_files
@@ -14,8 +14,8 @@ from bot.runner.git.served import ServedCopy
 from bot.runner.git.tree import WorkingTree
 from bot.runner.libraries.surroundings import Surroundings
 
-type BuildProvider = Callable[[LaunchJob], Awaitable[Mapping[str, bytes]]]
-"""Returns the archives of libraries that a job needs, each by its path from the working tree."""
+type BuildProvider = Callable[[LaunchSpec], Awaitable[Mapping[str, bytes]]]
+"""Returns the archives of libraries that a launch needs, each by its path from the working tree."""
 
 
 class Checkout(Protocol):
@@ -51,27 +51,27 @@ class PlainCheckout:
 
 async def prepare_checkout(
     checkout: Checkout,
-    job: LaunchJob,
+    launch_spec: LaunchSpec,
     surroundings: Surroundings,
     local_files: LocalFiles,
     provide_builds: BuildProvider | None = None,
-) -> LaunchJob:
-    """Give ``checkout`` its local files, dependencies, links and builds, and return the job for its programs.
+) -> LaunchSpec:
+    """Give ``checkout`` its local files, dependencies, links and builds, and return the launch spec for its programs.
 
-    That is ``job`` with the links' commands and variables, the paths that its wrapper must show, and what is
+    That is ``launch_spec`` with the links' commands and variables, the paths that its wrapper must show, and what is
     withheld. ``run_set_up`` comes next. Raises BuildFailed, Outage, OSError and CannotStart.
     """
     # This comes first, since a workspace that gets other local files loses its links and what it has installed.
     unplaced = await checkout.place_local_files(local_files)
-    job = replace(
-        surroundings.add_to_job(job),
+    launch_spec = replace(
+        surroundings.add_to_launch_spec(launch_spec),
         withheld_files=local_files.withheld,
         withheld_variables=local_files.withheld_variables,
         local_files_failure=describe_unplaced_file(unplaced) if unplaced else None,
     )
-    await checkout.write_dependency_files(surroundings.served_copies, job.link.files)
-    if job.local_files_failure:
-        add_to_log(job.log, f"--- {job.local_files_failure.output}")
-    elif provide_builds and checkout.needs_setup and (archives := await provide_builds(job)):
+    await checkout.write_dependency_files(surroundings.served_copies, launch_spec.link.files)
+    if launch_spec.local_files_failure:
+        add_to_log(launch_spec.log, f"--- {launch_spec.local_files_failure.output}")
+    elif provide_builds and checkout.needs_setup and (archives := await provide_builds(launch_spec)):
         await checkout.write_builds(archives)
-    return job
+    return launch_spec

@@ -8,19 +8,19 @@ from bot.toolchains.project_command import ProjectCommand
 
 
 async def run_set_up_command(
-    job: launch.LaunchJob, surroundings: Surroundings, command: ProjectCommand
+    launch_spec: launch.LaunchSpec, surroundings: Surroundings, command: ProjectCommand
 ) -> SetUpFailure | None:
-    ending = await supervise.run_commands(job, "the set-up command", (command,))
+    ending = await supervise.run_commands(launch_spec, "the set-up command", (command,))
     if ending.kind == "exited":
         return None
     return SetUpFailure(
         command,
-        label=job.format_for_people(command),
+        label=launch_spec.format_for_people(command),
         detail=ending.detail,
         output=ending.output,
         printed=ending.printed,
-        is_link=command.words in job.link.commands,
-        has_stand_ins=bool(job.link.commands),
+        is_link=command.words in launch_spec.link.commands,
+        has_stand_ins=bool(launch_spec.link.commands),
         unreadable=surroundings.find_unreadable_dependency(ending.output),
-        missing_program=find_missing_program(job, ending.printed) if ending.kind == "crashed" else "",
+        missing_program=find_missing_program(launch_spec, ending.printed) if ending.kind == "crashed" else "",
     )

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from bot.basics.errors import Outage
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.git.project_files import read_project_files
 from bot.runner.git.served import ServedCopy
 from bot.runner.git.workspace import Workspace
@@ -18,7 +18,7 @@ from bot.runner.libraries.stand_ins import PinnedSibling, find_pinned_siblings, 
 from bot.runner.parts import RunnerParts
 from bot.runner.prompts.siblings import SiblingNote
 from bot.runner_api.pins import PinnedPackage, SiblingCommit
-from bot.runner_api.runs import RunnerJob
+from bot.runner_api.runs import AttemptSpec
 from bot.toolchains.toolchain import ProjectFiles
 
 
@@ -71,19 +71,24 @@ class Surroundings:
             if ref.startswith("refs/heads/") and any(ref.removeprefix("refs/heads/") in text for text in texts)
         ]
 
-    def add_to_job(self, job: LaunchJob) -> LaunchJob:
-        """Return ``job`` with the commands, variables and readable folders that these surroundings need."""
+    def add_to_launch_spec(self, launch_spec: LaunchSpec) -> LaunchSpec:
+        """Return ``launch_spec`` with the commands, variables and readable folders that these surroundings need."""
         link = plan_link(
-            job.profile, job.repository, job.workspace, self.files, self.stand_ins, is_like_pins=self.links_like_pins
+            launch_spec.profile,
+            launch_spec.repository,
+            launch_spec.workspace,
+            self.files,
+            self.stand_ins,
+            is_like_pins=self.links_like_pins,
         )
         files_outside = (
-            job.workspace.parent / path.removeprefix("../") for path in link.files if path.startswith("../")
+            launch_spec.workspace.parent / path.removeprefix("../") for path in link.files if path.startswith("../")
         )
-        user = job.gather_variables(agent=False)
+        user = launch_spec.gather_variables(agent=False)
         has_ssh = "GIT_SSH_COMMAND" in (*user.written, *user.listed)
-        redirection = self.dependencies.plan_redirection(job.workspace, has_ssh=has_ssh)
+        redirection = self.dependencies.plan_redirection(launch_spec.workspace, has_ssh=has_ssh)
         return replace(
-            job,
+            launch_spec,
             link=replace(
                 link,
                 files={**redirection.files, **link.files},
@@ -129,15 +134,15 @@ def _describe_siblings(siblings: Sequence[Sibling], stand_ins: Sequence[PinnedSi
     ]
 
 
-async def preview_siblings(parts: RunnerParts, job: RunnerJob, workspace: Workspace) -> list[SiblingNote]:
-    """Return what the agent of ``job`` would be told of its siblings, without making a workspace. Raises Outage."""
-    siblings = await SiblingFetcher(parts, job.repository, is_quiet=True).fetch([job.number])
+async def preview_siblings(parts: RunnerParts, spec: AttemptSpec, workspace: Workspace) -> list[SiblingNote]:
+    """Return what the agent of ``spec`` would be told of its siblings, without making a workspace. Raises Outage."""
+    siblings = await SiblingFetcher(parts, spec.repository, is_quiet=True).fetch([spec.number])
     if not siblings:
         return []
     clone = parts.workspaces.get_clone(workspace.remote)
-    tip = await clone.fetch_tip(workspace.remote, job.joint.branch if job.joint else workspace.branch)
+    tip = await clone.fetch_tip(workspace.remote, spec.joint.branch if spec.joint else workspace.branch)
     files = await read_project_files(clone.git, tip) if tip else ProjectFiles()
-    stand_ins = await find_pinned_siblings(parts, job.repository, files, siblings)
+    stand_ins = await find_pinned_siblings(parts, spec.repository, files, siblings)
     return _describe_siblings(siblings, stand_ins)
 
 

@@ -6,7 +6,7 @@ from collections.abc import Collection
 from bot.record.looks import Sighting
 from bot.record.proof import UnpublishedReason
 from bot.runner.agents import supervise
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.local_sources import read_local_files
 from bot.runner.agents.log import list_filled_lines
 from bot.runner.agents.progress import ProgramProgress
@@ -43,16 +43,16 @@ class ScriptTrials:
     async def try_script(self, trial: TrialTree, files: IssueFiles) -> Sighting:
         """Run the script in ``trial``, and return its change. Raises Outage, CannotStart and OSError."""
         await trial.check_out()
-        job = self._build_launch_job(trial, files)
+        launch_spec = self._build_launch_spec(trial, files)
         installed: Collection[str] = ()
-        if job.setup_commands or job.profile.local_files_for(job.repository):
-            job = await self._set_up(trial, job)
+        if launch_spec.setup_commands or launch_spec.profile.local_files_for(launch_spec.repository):
+            launch_spec = await self._set_up(trial, launch_spec)
             installed = await (await trial.open_tree()).list_untracked("--ignored")
-        summary = SummaryStore(job.folder)
+        summary = SummaryStore(launch_spec.folder)
         summary.begin(0)
         progress = ProgramProgress()
         self._runs.append(progress)
-        ending = await supervise.run_agent(job, "", progress)
+        ending = await supervise.run_agent(launch_spec, "", progress)
         if ending.kind != "exited":
             raise TrialFailed(_add_output(ending.detail, ending.printed))
         sighting = await trial.collect_change(self._intent.add_words("\n".join(summary.read_with_names(0))))
@@ -60,9 +60,9 @@ class ScriptTrials:
             await _refuse_ignored_work(trial, installed)
         return sighting
 
-    def _build_launch_job(self, trial: TrialTree, files: IssueFiles) -> LaunchJob:
+    def _build_launch_spec(self, trial: TrialTree, files: IssueFiles) -> LaunchSpec:
         repository = trial.clone.target.name
-        return LaunchJob(
+        return LaunchSpec(
             profile=self._parts.profile,
             repository=repository,
             workspace=trial.path,
@@ -76,21 +76,23 @@ class ScriptTrials:
             public_words=self._parts.public_words.get(repository, frozenset()),
         )
 
-    async def _set_up(self, trial: TrialTree, job: LaunchJob) -> LaunchJob:
-        """Place the local files and run the set-up, outside the change. Return ``job`` with private dependencies."""
+    async def _set_up(self, trial: TrialTree, launch_spec: LaunchSpec) -> LaunchSpec:
+        """Place the local files and run the set-up, outside the change. Return the spec with private dependencies."""
         clone = trial.clone
         project = await read_project_files(clone.bare.git, clone.commit)
-        dependencies = await fetch_git_dependencies(self._parts, job.repository, [(clone.remote, project)])
+        dependencies = await fetch_git_dependencies(self._parts, launch_spec.repository, [(clone.remote, project)])
         surroundings = Surroundings(project, siblings=(), stand_ins=(), dependencies=dependencies)
         # A trial has only merged commits.
-        local_files = read_local_files(job.profile, job.repository, job.environment)
-        job = await prepare_checkout(PlainCheckout(await trial.open_tree(), trial.path), job, surroundings, local_files)
-        if failure := (await run_set_up(job, surroundings)).failure:
+        local_files = read_local_files(launch_spec.profile, launch_spec.repository, launch_spec.environment)
+        launch_spec = await prepare_checkout(
+            PlainCheckout(await trial.open_tree(), trial.path), launch_spec, surroundings, local_files
+        )
+        if failure := (await run_set_up(launch_spec, surroundings)).failure:
             raise TrialFailed(_add_output(failure.detail + failure.cause, failure.printed))
         tree = await trial.open_tree()
         await tree.check_out(clone.commit, clean=False)
         tree.ignore_paths(await tree.list_untracked())
-        return job
+        return launch_spec
 
 
 async def _refuse_ignored_work(trial: TrialTree, installed: Collection[str]) -> None:

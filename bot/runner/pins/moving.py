@@ -8,7 +8,7 @@ from pathlib import Path
 
 from bot.basics.vocabulary import PinKind
 from bot.runner.agents import supervise
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.log import add_to_log
 from bot.runner.git.check import check_changes, describe_path_problems
 from bot.runner.git.diff import read_diff
@@ -111,16 +111,16 @@ class PinMover:
     async def _run_moves(self, goals: Sequence[PinGoal]) -> MovedPins:
         builds = [goal.pinned for goal in goals if not (goal.target or self.only_edits)]
         surroundings = replace(self.surroundings, local_builds=builds)
-        async with self.tester.check_out(self.head, surroundings) as (checkout, job):
+        async with self.tester.check_out(self.head, surroundings) as (checkout, launch_spec):
             tried_locks = await read_patched_locks(checkout, self.lock_patch)
-            moves = [*self._plan_moves(goals, job.workspace, tried_locks)]
+            moves = [*self._plan_moves(goals, launch_spec.workspace, tried_locks)]
             for move in moves:
                 if self._log_refusal(move.conflict):
                     raise PinCommandFailed("", move.conflict)
                 await asyncio.to_thread(checkout.write_manifests, move.edits)
                 checkout.write_files({path: text.encode() for path, text in move.files.items()})
             for move in () if self.only_edits else moves:
-                if not await self._run_commands(move, job):
+                if not await self._run_commands(move, launch_spec):
                     return MovedPins(self.head.commit, self.surroundings)
             move_files = await asyncio.to_thread(checkout.read_move_files)
             commit = await checkout.commit_changes()
@@ -130,7 +130,7 @@ class PinMover:
             files=await read_project_files(self._git, commit),
             move_variables={name: value for move in moves for name, value in move.variables.items()},
             move_files=move_files,
-            move_tree=job.workspace if builds else None,
+            move_tree=launch_spec.workspace if builds else None,
         )
         moved = [goal for goal in goals if not self._log_refusal(refusals.get(goal.pin.package, ""))]
         return MovedPins(commit, surroundings, moved)
@@ -150,17 +150,19 @@ class PinMover:
                 request = MoveRequest(tree, self.surroundings.files, setup, targets, tried_locks, self.commits_builds)
                 yield toolchain.plan_moves(request)
 
-    async def _run_commands(self, move: PinMove, job: LaunchJob) -> bool:
+    async def _run_commands(self, move: PinMove, launch_spec: LaunchSpec) -> bool:
         """Run the commands of ``move``, and return False if one of them leaves the pins to a person."""
-        variables = list_install_variables(job.profile.setup_commands_for(job.repository))
+        variables = list_install_variables(launch_spec.profile.setup_commands_for(launch_spec.repository))
         commands = tuple(ProjectCommand(words, variables=variables) for words in move.commands)
-        job = replace(job, link=replace(job.link, variables={**job.link.variables, **move.variables}))
-        ending = await supervise.run_commands(job, "the pin command", commands)
+        launch_spec = replace(
+            launch_spec, link=replace(launch_spec.link, variables={**launch_spec.link.variables, **move.variables})
+        )
+        ending = await supervise.run_commands(launch_spec, "the pin command", commands)
         if ending.exit_code == REFUSAL_EXIT_CODE:
             return False
         if ending.kind != "exited":
             raise PinCommandFailed(
-                job.format_for_people(ending.command), ending.printed, is_timed_out=ending.kind == "limit"
+                launch_spec.format_for_people(ending.command), ending.printed, is_timed_out=ending.kind == "limit"
             )
         return True
 

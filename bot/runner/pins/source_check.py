@@ -32,8 +32,8 @@ async def check_library_sources(
     siblings = {sibling.name: sibling for sibling in (*surroundings.siblings, *(row.sibling for row in pinned))}
     surroundings = replace(surroundings, siblings=[*siblings.values()], stand_ins=pinned, links_like_pins=True)
     try:
-        async with tester.check_out(target, surroundings) as (_, job):
-            set_up = await run_set_up(job, surroundings)
+        async with tester.check_out(target, surroundings) as (_, launch_spec):
+            set_up = await run_set_up(launch_spec, surroundings)
     except BuildFailed as error:
         return error.failure
     # Without the links nothing has been checked, also if it is a mere proposal that has failed.

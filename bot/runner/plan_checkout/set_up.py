@@ -1,11 +1,11 @@
-"""Sets up and links a person's clone, with the job that the runner would use for its tests."""
+"""Sets up and links a person's clone, with the launch spec that the runner would use for its tests."""
 
 from collections.abc import Mapping, Sequence
 from contextlib import nullcontext
 from copy import replace
 from dataclasses import dataclass
 
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.git.check import PublishRules
 from bot.runner.git.fresh_checkout import BaseCommit
@@ -41,43 +41,43 @@ class CloneSetUp:
     """The set-up of one clone, ready to be shown and run."""
 
     clone: PersonalClone
-    job: LaunchJob
+    launch_spec: LaunchSpec
     surroundings: Surroundings
 
     @property
     def link_variables(self) -> dict[str, str]:
         """The variables without which a person's own commands would lose the link."""
         for_fetching = self.surroundings.dependencies.build_variables()
-        return {name: text for name, text in self.job.link.variables.items() if name not in for_fetching}
+        return {name: text for name, text in self.launch_spec.link.variables.items() if name not in for_fetching}
 
     async def run(self, notes: list[str]) -> SetUpFailure | None:
         """Run the commands, and add remarks to ``notes``. Raises LeftAlone, CannotStart, Outage and OSError."""
         clone = self.clone
-        job = self.job
+        launch_spec = self.launch_spec
         await clone.check_is_on_plan()  # The question may have waited for long.
-        if names := ", ".join(job.withheld_variables):
+        if names := ", ".join(launch_spec.withheld_variables):
             notes.append(f"Its set-up does not get {names}, since it may run another person's commits.")
         async with clone.generated.reveal():
             await clone.check_submodules_are_clean(self.surroundings.files.submodules)
             await self._remove_earlier_link(notes)
-            job = await self._prepare()
+            launch_spec = await self._prepare()
             async with clone.generated.watch_set_up(notes):
-                trees = (clone.path, *job.siblings)
-                with restore_git_settings(trees) if job.profile.has_wrapper else nullcontext():
-                    return (await run_set_up(job, self.surroundings)).first_failure
+                trees = (clone.path, *launch_spec.siblings)
+                with restore_git_settings(trees) if launch_spec.profile.has_wrapper else nullcontext():
+                    return (await run_set_up(launch_spec, self.surroundings)).first_failure
 
     async def _remove_earlier_link(self, notes: list[str]) -> None:
         generated = self.clone.generated
         notes += await generated.discard(await generated.list_edited())
         remove_tree(self.clone.path / LINKS_FOLDER)
 
-    async def _prepare(self) -> LaunchJob:
+    async def _prepare(self) -> LaunchSpec:
         """Prepare the clone without local files and builds: it is the person's, and so are the libraries beside it."""
         target = self.clone.target
         tree = WorkingTree(self.clone.path, target.branch, target.source.unbound_git, PublishRules())
-        local_files = LocalFiles(withheld_variables=self.job.withheld_variables)
+        local_files = LocalFiles(withheld_variables=self.launch_spec.withheld_variables)
         checkout = _CheckoutAmongClones(tree, self.clone.path)
-        return await prepare_checkout(checkout, self.job, self.surroundings, local_files)
+        return await prepare_checkout(checkout, self.launch_spec, self.surroundings, local_files)
 
 
 async def prepare_set_up(
@@ -92,7 +92,7 @@ async def prepare_set_up(
     base = BaseCommit(target.repository, target.remote, target.branch, target.commit)
     base = await withhold_secret_variables(parts, base, siblings=siblings)
     scratch = folder.own_folder / str(target.remote.id)
-    job = LaunchJob(
+    launch_spec = LaunchSpec(
         parts.profile,
         target.repository,
         workspace=clone.path,
@@ -104,7 +104,7 @@ async def prepare_set_up(
         siblings=tuple(folder.path / sibling.name for sibling in siblings),
         withheld_variables=base.local_files.withheld_variables,
     )
-    return CloneSetUp(clone, surroundings.add_to_job(job), surroundings)
+    return CloneSetUp(clone, surroundings.add_to_launch_spec(launch_spec), surroundings)
 
 
 def plan_shared_link_files(set_ups: Sequence[CloneSetUp]) -> dict[str, str]:
@@ -117,9 +117,11 @@ def plan_shared_link_files(set_ups: Sequence[CloneSetUp]) -> dict[str, str]:
     }
     texts: dict[str, str] = {}
     for set_up in set_ups:
-        job = set_up.job
-        if paths := [path for path in job.link.files if path.startswith(_OUTSIDE_PREFIX)]:
+        launch_spec = set_up.launch_spec
+        if paths := [path for path in launch_spec.link.files if path.startswith(_OUTSIDE_PREFIX)]:
             files = set_up.surroundings.files
-            link = plan_link(job.profile, job.repository, job.workspace, files, [*stand_ins.values()])
+            link = plan_link(
+                launch_spec.profile, launch_spec.repository, launch_spec.workspace, files, [*stand_ins.values()]
+            )
             texts |= {path.removeprefix(_OUTSIDE_PREFIX): link.files[path] for path in paths}
     return texts

@@ -57,7 +57,7 @@ async def check_agent(
     """
     if profile.is_built_in:
         return [ProfileDiagnosis("program", "ok", "it needs none")]
-    job = launch.LaunchJob(
+    launch_spec = launch.LaunchSpec(
         replace(profile, silence=min(profile.silence, MAX_SILENCE_SECONDS)),
         repository="",
         workspace=scratch,
@@ -67,14 +67,14 @@ async def check_agent(
         environment=environment,
         dollars=profile.limits.get("dollars"),
     )
-    job.clone.mkdir()
-    job = probe.prepare_probe(job)
+    launch_spec.clone.mkdir()
+    launch_spec = probe.prepare_probe(launch_spec)
     progress = ProgramProgress()
     try:
-        program = job.describe_agent_program()
+        program = launch_spec.describe_agent_program()
         if profile.script:
             return [ProfileDiagnosis("program", "ok", program)]
-        outcome = await probe.run_in_scratch_repository(job, Git.from_user_environment(environment), progress)
+        outcome = await probe.run_in_scratch_repository(launch_spec, Git.from_user_environment(environment), progress)
     except launch.CannotStart as error:
         return [ProfileDiagnosis("program", "failed", str(error))]
     diagnoses = [ProfileDiagnosis("program", "ok", program)]
@@ -101,11 +101,11 @@ async def check_agent(
     else:
         detail = f"it answered, but then {outcome.ended.detail}"
         diagnoses.append(ProfileDiagnosis("model", "failed", detail, last_lines))
-    return [*diagnoses, _check_tool_use(job, last_lines), _check_cost_reporting(progress.dollars, profile)]
+    return [*diagnoses, _check_tool_use(launch_spec, last_lines), _check_cost_reporting(progress.dollars, profile)]
 
 
-def _check_tool_use(job: launch.LaunchJob, last_lines: tuple[str, ...]) -> ProfileDiagnosis:
-    if (job.workspace / probe.PROBE_FILE_NAME).is_file():
+def _check_tool_use(launch_spec: launch.LaunchSpec, last_lines: tuple[str, ...]) -> ProfileDiagnosis:
+    if (launch_spec.workspace / probe.PROBE_FILE_NAME).is_file():
         return ProfileDiagnosis("tools", "ok", f"the agent created {probe.PROBE_FILE_NAME}")
     detail = f"the agent did not create {probe.PROBE_FILE_NAME}. Choose a model that can call tools, and allow edits."
     return ProfileDiagnosis("tools", "failed", detail, last_lines)

@@ -14,7 +14,7 @@ from bot.runner.agents.fence.bubblewrap import TRIAL_SECONDS, find_start_problem
 from bot.runner.agents.fence.choices import read_choices, save_isolation, save_obstacle
 from bot.runner.agents.fence.disk import LocalDisk
 from bot.runner.agents.fence.mounts import plan_fence
-from bot.runner.agents.launch import CannotStart, LaunchJob, ProgramHidden
+from bot.runner.agents.launch import CannotStart, LaunchSpec, ProgramHidden
 from bot.runner.agents.profile_keys import SharedPaths
 from bot.runner.agents.profiles import AgentLaunchProfile, ProfileLoader, load_profiles
 from bot.runner.agents.sign_ins import AgentHome, explain_hidden_sign_in
@@ -125,47 +125,47 @@ def _find_agent_obstacle(profile: AgentLaunchProfile, settings: Mapping[str, str
     with TemporaryDirectory(prefix="ecos-isolation-", ignore_cleanup_errors=True) as folder:
         scratch = Path(folder).resolve()
         isolated = replace(profile, bubblewrap=profile.bubblewrap or SharedPaths())
-        job = LaunchJob(isolated, "", scratch, scratch, scratch, scratch, settings)
+        launch_spec = LaunchSpec(isolated, "", scratch, scratch, scratch, scratch, settings)
         try:
-            job.resolve_agent_command()
+            launch_spec.resolve_agent_command()
         except ProgramHidden as error:
             return str(error)
         program = Path(profile.command[0]).name
-        if cause := explain_hidden_sign_in(program, _build_agent_home(job)):
+        if cause := explain_hidden_sign_in(program, _build_agent_home(launch_spec)):
             return f"bubblewrap is not used, since {cause}"
-        return _try_program(job, program)
+        return _try_program(launch_spec, program)
 
 
-def _build_agent_home(job: LaunchJob) -> AgentHome:
-    variables = job.build_environment(agent=True)
-    request = job.build_fence_request(agent=True)
+def _build_agent_home(launch_spec: LaunchSpec) -> AgentHome:
+    variables = launch_spec.build_environment(agent=True)
+    request = launch_spec.build_fence_request(agent=True)
     return AgentHome(
         request=replace(request, variables=variables),
         fence=plan_fence(request, LocalDisk()),
         variables=variables,
-        has_gateway=find_gateway(job) is not None,
+        has_gateway=find_gateway(launch_spec) is not None,
     )
 
 
-def _try_program(job: LaunchJob, program: str) -> str | None:
+def _try_program(launch_spec: LaunchSpec, program: str) -> str | None:
     """Start a known agent with arguments that cost nothing, and say so if that fails only inside bubblewrap."""
     # Any other program might ignore the arguments, and do its work.
     if not any(shipped.command[:1] == (program,) for shipped in load_profiles(None, {}).values()):
         return None
     arguments = _TRIAL_ARGUMENTS_BY_PROGRAM.get(program, ("--version",))
-    outside = replace(job, profile=replace(job.profile, bubblewrap=None))
+    outside = replace(launch_spec, profile=replace(launch_spec.profile, bubblewrap=None))
     with suppress(OSError, subprocess.TimeoutExpired):  # A busy machine is no reason to do without.
-        if _has_failed(job, arguments) and not _has_failed(outside, arguments):
+        if _has_failed(launch_spec, arguments) and not _has_failed(outside, arguments):
             return f"bubblewrap is not used, since `{' '.join((program, *arguments))}` fails only inside it"
     return None
 
 
-def _has_failed(job: LaunchJob, arguments: tuple[str, ...]) -> bool:
-    command = job.wrap_command((job.profile.command[0], *arguments), agent=True)
+def _has_failed(launch_spec: LaunchSpec, arguments: tuple[str, ...]) -> bool:
+    command = launch_spec.wrap_command((launch_spec.profile.command[0], *arguments), agent=True)
     trial = subprocess.run(  # noqa: S603 the program of the user's own profile
-        job.resolve_program(command, agent=True),
-        cwd=job.workspace,
-        env=job.build_environment(agent=True),
+        launch_spec.resolve_program(command, agent=True),
+        cwd=launch_spec.workspace,
+        env=launch_spec.build_environment(agent=True),
         stdin=subprocess.DEVNULL,
         stdout=subprocess.DEVNULL,
         stderr=subprocess.DEVNULL,

@@ -26,39 +26,39 @@ from bot.runner.publishing.joint_description import read_joined_issues
 from bot.runner.publishing.names import mark_own_title, render_commit_subject, render_pull_title
 from bot.runner.publishing.saved_reports import SavedReport, post_report, save_report
 from bot.runner_api.agent_tools import ContextReport
-from bot.runner_api.runs import MAX_SUMMARY_CHARS, MAX_TEST_COMMANDS, PushedWork, RunnerJob
+from bot.runner_api.runs import MAX_SUMMARY_CHARS, MAX_TEST_COMMANDS, AttemptSpec, PushedWork
 from bot.text.hidden_text import strip_invisible_characters
 from bot.text.secrets import SecretScanner
 from bot.toolchains.project_command import ProjectCommand
 
 
-def build_commit_message(parts: RunnerParts, job: RunnerJob, workspace: Workspace) -> str:
-    title, subject = _read_title_and_subject(parts, job, workspace)
-    return render_commit_subject(_mask_title(parts, job), subject or title)
+def build_commit_message(parts: RunnerParts, spec: AttemptSpec, workspace: Workspace) -> str:
+    title, subject = _read_title_and_subject(parts, spec, workspace)
+    return render_commit_subject(_mask_title(parts, spec), subject or title)
 
 
-def _read_title_and_subject(parts: RunnerParts, job: RunnerJob, workspace: Workspace) -> tuple[str, str]:
-    intent = workspace.get_intent(job.repair_number)
-    clean = partial(sanitize_text, parts, job, workspace)
+def _read_title_and_subject(parts: RunnerParts, spec: AttemptSpec, workspace: Workspace) -> tuple[str, str]:
+    intent = workspace.get_intent(spec.repair_number)
+    clean = partial(sanitize_text, parts, spec, workspace)
     return clean(intent.title), clean(intent.subject)
 
 
 async def open_or_update_pull(
-    parts: RunnerParts, job: RunnerJob, workspace: Workspace, context: ContextReport, report: Report
+    parts: RunnerParts, spec: AttemptSpec, workspace: Workspace, context: ContextReport, report: Report
 ) -> PullRequest:
     """Open the pull request of a pushed branch, or add a comment or section to the one that the branch has.
 
     This raises Outage, and is safe to repeat. Nothing that a person has written in a description is lost.
     """
-    if job.is_persons_pull:
-        await post_report(parts, job, report, workspace.ref)
-        return PullRequest(job.number, "open", base=workspace.base)
-    secrets = parts.gather_secrets(job)
+    if spec.is_persons_pull:
+        await post_report(parts, spec, report, workspace.ref)
+        return PullRequest(spec.number, "open", base=workspace.base)
+    secrets = parts.gather_secrets(spec)
     issue = _mask_text(secrets, context.get("text") or "")
-    template = "" if job.repair_number else _mask_text(secrets, await workspace.read_pull_template())
-    title = render_pull_title(_mask_title(parts, job), *_read_title_and_subject(parts, job, workspace))
-    if job.joint and not job.repair_number:
-        frame = mark_own_title(render_joint_pull_footer(job, template), title)
+    template = "" if spec.repair_number else _mask_text(secrets, await workspace.read_pull_template())
+    title = render_pull_title(_mask_title(parts, spec), *_read_title_and_subject(parts, spec, workspace))
+    if spec.joint and not spec.repair_number:
+        frame = mark_own_title(render_joint_pull_footer(spec, template), title)
         joined = await read_joined_issues(parts, workspace)
         await joined.wait_for_previous_section(parts.pulls, workspace)
         pull = await parts.pulls.find_or_open_pull(
@@ -67,45 +67,45 @@ async def open_or_update_pull(
         if not pull.created:
             ref = IssueRef(workspace.ref.repo, pull.number)
             await joined.mend_description(parts.pulls, ref)
-            if job.is_redone:
-                await _describe_redone_work(parts, job, report, ref)
+            if spec.is_redone:
+                await _describe_redone_work(parts, spec, report, ref)
         return pull
-    body = render_pull_description(_mask_title(parts, job), report, issue, template)
+    body = render_pull_description(_mask_title(parts, spec), report, issue, template)
     pull = await parts.pulls.find_or_open_pull(
         workspace.ref, workspace.branch, workspace.base, title, mark_own_title(body, title)
     )
     ref = IssueRef(workspace.ref.repo, pull.number)
-    if job.is_redone and not pull.created:
-        await _describe_redone_work(parts, job, report, ref)
-    elif has_news(job, report) and not pull.created:
-        await post_report(parts, job, report, ref)
-    if job.joint:
+    if spec.is_redone and not pull.created:
+        await _describe_redone_work(parts, spec, report, ref)
+    elif has_news(spec, report) and not pull.created:
+        await post_report(parts, spec, report, ref)
+    if spec.joint:
         joined = await read_joined_issues(parts, workspace)
         await joined.mend_description(parts.pulls, ref)
     return pull
 
 
-async def _describe_redone_work(parts: RunnerParts, job: RunnerJob, report: Report, pull: IssueRef) -> None:
+async def _describe_redone_work(parts: RunnerParts, spec: AttemptSpec, report: Report, pull: IssueRef) -> None:
     """Let ``pull`` close the issue again, and report the new work."""
     description = await parts.pulls.read_description(pull)
-    if (restored := restore_closing_line(description, job.number)) != description:
+    if (restored := restore_closing_line(description, spec.number)) != description:
         await parts.pulls.write_description(pull, restored, description)
-    if has_news(job, report):
-        await post_report(parts, job, report, pull)
+    if has_news(spec, report):
+        await post_report(parts, spec, report, pull)
 
 
-def keep_report(parts: RunnerParts, job: RunnerJob, context: ContextReport, report: Report) -> None:
+def keep_report(parts: RunnerParts, spec: AttemptSpec, context: ContextReport, report: Report) -> None:
     """Save ``report`` if it is to become a section or a comment. Call it before the push."""
-    is_needed = has_news(job, report) if job.repair_number else job.joint is not None
+    is_needed = has_news(spec, report) if spec.repair_number else spec.joint is not None
     if is_needed:
-        issue = _mask_text(parts.gather_secrets(job), context.get("text") or "")
-        public_job = replace(_mask_title(parts, job), issue_token="", joint=None)
-        save_report(parts.folder, SavedReport(public_job, report.commit, report, issue))
+        issue = _mask_text(parts.gather_secrets(spec), context.get("text") or "")
+        public_spec = replace(_mask_title(parts, spec), issue_token="", joint=None)
+        save_report(parts.folder, SavedReport(public_spec, report.commit, report, issue))
 
 
-def describe_delivery(parts: RunnerParts, job: RunnerJob, workspace: Workspace, report: Report) -> PushedWork:
+def describe_delivery(parts: RunnerParts, spec: AttemptSpec, workspace: Workspace, report: Report) -> PushedWork:
     """Return the part of ``report`` that the bot stores for the review."""
-    log = parts.folder.get_issue_files(job.item).log
+    log = parts.folder.get_issue_files(spec.item).log
     return PushedWork(
         branch=workspace.branch,
         commit=report.commit,
@@ -116,16 +116,16 @@ def describe_delivery(parts: RunnerParts, job: RunnerJob, workspace: Workspace, 
     )
 
 
-def sanitize_text(parts: RunnerParts, job: RunnerJob, workspace: Workspace, text: str) -> str:
+def sanitize_text(parts: RunnerParts, spec: AttemptSpec, workspace: Workspace, text: str) -> str:
     """Return ``text`` with secrets masked, and with the workspace and home folders shortened to ``.`` and ``~``."""
     home_folder = parts.environment.get("USERPROFILE") or parts.environment.get("HOME", "")
-    relative = _shorten_paths(_mask_text(parts.gather_secrets(job), text), workspace.path, ".")
+    relative = _shorten_paths(_mask_text(parts.gather_secrets(spec), text), workspace.path, ".")
     return _shorten_paths(relative, Path(home_folder), "~")
 
 
 def build_report(
     parts: RunnerParts,
-    job: RunnerJob,
+    spec: AttemptSpec,
     workspace: Workspace,
     proof: CommitProof,
     *,
@@ -134,29 +134,29 @@ def build_report(
     only_in_workspace: bool = False,
 ) -> Report:
     """Return all that people and the bot are told about ``commit``, with secrets masked."""
-    clean = partial(sanitize_text, parts, job, workspace)
+    clean = partial(sanitize_text, parts, spec, workspace)
     # Each word is masked apart, since quoting it for a shell can change a secret.
     commands = [
         ProjectCommand(tuple(map(clean, command.words)), command.folder)
-        for command in parts.profile.test_commands_for(job.repository)
+        for command in parts.profile.test_commands_for(spec.repository)
     ]
     return Report(
         profile=parts.profile.name,
         is_script=parts.profile.script,
-        summary=clean(parts.get_agent_summary(job).read_report(job.repair_number).to_text()),
+        summary=clean(parts.get_agent_summary(spec).read_report(spec.repair_number).to_text()),
         tests=[*map(format_command, commands)],
         stand_ins=tuple(f"{row.sibling.repository} {row.sibling.commit[:12]}" for row in stand_ins),
         only_in_workspace=only_in_workspace,
         commit=commit,
-        proof=clean_proof(_add_earlier_knowledge(job, commit, proof), clean),
+        proof=clean_proof(_add_earlier_knowledge(spec, commit, proof), clean),
     )
 
 
-def _add_earlier_knowledge(job: RunnerJob, commit: str, proof: CommitProof) -> CommitProof:
+def _add_earlier_knowledge(spec: AttemptSpec, commit: str, proof: CommitProof) -> CommitProof:
     """Return ``proof`` with what an earlier attempt has found out about ``commit``, and this one cannot repeat."""
-    proofs = {row.commit: row.proof for row in job.judged_commits}
-    if job.earlier_push:
-        proofs[job.earlier_push.commit] = job.earlier_push.proof
+    proofs = {row.commit: row.proof for row in spec.judged_commits}
+    if spec.earlier_push:
+        proofs[spec.earlier_push.commit] = spec.earlier_push.proof
     known = proofs.get(commit) or CommitProof()
     return replace(
         proof,
@@ -184,10 +184,10 @@ def _shorten_paths(text: str, folder: Path, replacement: str) -> str:
     return re.sub(rf"(?<![\w.])(?:{spellings})(?![\w-])", replacement, text)
 
 
-def _mask_title(parts: RunnerParts, job: RunnerJob) -> RunnerJob:
-    secrets = parts.gather_secrets(job)
-    joint = job.joint and replace(job.joint, title=_mask_text(secrets, job.joint.title))
-    return replace(job, title=_mask_text(secrets, job.title), joint=joint)
+def _mask_title(parts: RunnerParts, spec: AttemptSpec) -> AttemptSpec:
+    secrets = parts.gather_secrets(spec)
+    joint = spec.joint and replace(spec.joint, title=_mask_text(secrets, spec.joint.title))
+    return replace(spec, title=_mask_text(secrets, spec.title), joint=joint)
 
 
 def _mask_text(secrets: SecretScanner, text: str) -> str:

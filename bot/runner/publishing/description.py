@@ -27,7 +27,7 @@ from bot.runner.publishing.names import MAX_TITLE_LENGTH, render_issue_title
 from bot.runner.publishing.renewed_parts import RenewedPart, replace_decisions, replace_part
 from bot.runner.publishing.verdict_block import render_verdict_block, replace_verdict_block
 from bot.runner_api.pins import PinTarget
-from bot.runner_api.runs import RunnerJob
+from bot.runner_api.runs import AttemptSpec
 from bot.text.agent_reports import read_agent_report
 from bot.text.criteria import list_criteria
 from bot.text.disarm import disarm_text, disarm_words, quote_disarmed
@@ -69,66 +69,66 @@ class Report:
     is_script: bool = False
 
 
-def has_news(job: RunnerJob, report: Report) -> bool:
+def has_news(spec: AttemptSpec, report: Report) -> bool:
     """Return whether the report of a repair changes anything on the pull request."""
-    return is_worth_comment(job, report) or bool(report.proof.review or find_changed_verdicts(job, report))
+    return is_worth_comment(spec, report) or bool(report.proof.review or find_changed_verdicts(spec, report))
 
 
-def is_worth_comment(job: RunnerJob, report: Report) -> bool:
+def is_worth_comment(spec: AttemptSpec, report: Report) -> bool:
     """Return whether a repair gets a comment."""
     # A comment counts as the answer to people's remarks, so a mere merge of the base gets none.
-    has_new_doubt = _list_doubts(job, _list_commits(job, report)) - _list_doubts(job, job.judged_commits)
+    has_new_doubt = _list_doubts(spec, _list_commits(spec, report)) - _list_doubts(spec, spec.judged_commits)
     has_caveat = report.proof.broke_off or report.only_in_workspace
-    unpublished = {*get_unpublished_changes(_list_commits(job, report)[-1:])} - {*get_earlier_unpublished(job)}
+    unpublished = {*get_unpublished_changes(_list_commits(spec, report)[-1:])} - {*get_earlier_unpublished(spec)}
     return bool(report.summary or unpublished or has_caveat or has_new_doubt)
 
 
-def get_earlier_unpublished(job: RunnerJob) -> tuple[UnpublishedChange, ...]:
+def get_earlier_unpublished(spec: AttemptSpec) -> tuple[UnpublishedChange, ...]:
     """Return the changes that the issue's work lacked at its last push."""
-    return get_unpublished_changes([row for row in job.judged_commits if row.issue == job.number])
+    return get_unpublished_changes([row for row in spec.judged_commits if row.issue == spec.number])
 
 
-def _list_doubts(job: RunnerJob, commits: Sequence[JudgedCommit]) -> set[str]:
-    reasons = _judge_commits(job, job.number, commits).reasons
+def _list_doubts(spec: AttemptSpec, commits: Sequence[JudgedCommit]) -> set[str]:
+    reasons = _judge_commits(spec, spec.number, commits).reasons
     return {reason.words for reason in reasons if reason.cause.weight is Weight.DOUBT}
 
 
-def find_changed_verdicts(job: RunnerJob, report: Report) -> dict[int, WordedVerdict]:
+def find_changed_verdicts(spec: AttemptSpec, report: Report) -> dict[int, WordedVerdict]:
     """Return the verdicts that the push changes, by the numbers of their issues."""
-    commits = _list_commits(job, report)
-    verdicts = {row.issue: _judge_commits(job, row.issue, commits) for row in commits}
+    commits = _list_commits(spec, report)
+    verdicts = {row.issue: _judge_commits(spec, row.issue, commits) for row in commits}
     # No job may have renewed the description since a person's push.
     stale = {row.issue for row in commits if row.precedes_foreign_commit}
     return {
         issue: verdict
         for issue, verdict in verdicts.items()
-        if issue in stale or verdict != _judge_commits(job, issue, job.judged_commits)
+        if issue in stale or verdict != _judge_commits(spec, issue, spec.judged_commits)
     }
 
 
-def update_verdicts(job: RunnerJob, report: Report, description: str) -> str:
+def update_verdicts(spec: AttemptSpec, report: Report, description: str) -> str:
     """Return ``description`` with the verdicts as they are after the push."""
-    return replace_verdicts(find_changed_verdicts(job, report), Language(job.language), description)
+    return replace_verdicts(find_changed_verdicts(spec, report), Language(spec.language), description)
 
 
-def renew_description(job: RunnerJob, report: Report, description: str) -> str:
+def renew_description(spec: AttemptSpec, report: Report, description: str) -> str:
     """Return ``description`` with the verdicts, the decisions, the summary, the tests and the review after the push."""
-    description = update_verdicts(job, report, description)
-    forms = [_replace_parts(job, report, description, length) for length in _PART_LENGTHS]
+    description = update_verdicts(spec, report, description)
+    forms = [_replace_parts(spec, report, description, length) for length in _PART_LENGTHS]
     spare_chars = MAX_SOURCE_CHARS - len(forms[-1])
-    max_chars = len(forms[-1]) + spare_chars // (_SECTION_ROOM_DIVISOR if job.joint else 1)
+    max_chars = len(forms[-1]) + spare_chars // (_SECTION_ROOM_DIVISOR if spec.joint else 1)
     return next((form for form in forms if len(form) <= max_chars and _can_replace(form, description)), description)
 
 
-def _replace_parts(job: RunnerJob, report: Report, description: str, length: int) -> str:
-    note = _get_texts(job).edited_part(commit=report.commit[:7])
+def _replace_parts(spec: AttemptSpec, report: Report, description: str, length: int) -> str:
+    note = _get_texts(spec).edited_part(commit=report.commit[:7])
     said = read_agent_report(report.summary)
     if said.summary:  # A mere merge of the base has none, and leaves the work as it was.
-        summary = _render_summary(job, report, length)
-        description = replace_part(description, RenewedPart.SUMMARY, job.number, summary, note)
+        summary = _render_summary(spec, report, length)
+        description = replace_part(description, RenewedPart.SUMMARY, spec.number, summary, note)
     if said.summary or said.decisions:
-        description = replace_decisions(description, job.number, _render_decisions(job, report, length), note)
-    return replace_part(description, RenewedPart.EVIDENCE, job.number, _render_evidence(job, report, length), note)
+        description = replace_decisions(description, spec.number, _render_decisions(spec, report, length), note)
+    return replace_part(description, RenewedPart.EVIDENCE, spec.number, _render_evidence(spec, report, length), note)
 
 
 def _can_replace(new: str, old: str) -> bool:
@@ -145,24 +145,24 @@ def replace_verdicts(verdicts: Mapping[int, WordedVerdict], language: Language, 
     return updated if keeps_links else description
 
 
-def _list_commits(job: RunnerJob, report: Report) -> list[JudgedCommit]:
+def _list_commits(spec: AttemptSpec, report: Report) -> list[JudgedCommit]:
     """List the earlier commits that the bot has told of, and then that of ``report``."""
     pushed = JudgedCommit(
-        issue=job.number,
+        issue=spec.number,
         commit=report.commit,
         proof=report.proof,
         has_test_command=bool(report.tests),
-        is_repair=bool(job.repair_number),
+        is_repair=bool(spec.repair_number),
         broke_off=report.proof.broke_off,
         only_in_workspace=report.only_in_workspace,
         weakens_tests=report.proof.fails_earlier_tests,
     )
-    return add_commit(job.judged_commits, pushed)
+    return add_commit(spec.judged_commits, pushed)
 
 
-def _judge_commits(job: RunnerJob, issue: int, commits: Sequence[JudgedCommit]) -> WordedVerdict:
+def _judge_commits(spec: AttemptSpec, issue: int, commits: Sequence[JudgedCommit]) -> WordedVerdict:
     findings = list_commit_findings([row for row in commits if row.issue == issue])
-    return word_verdict(findings, Language(job.language))
+    return word_verdict(findings, Language(spec.language))
 
 
 def render_pin_subject(language: str, targets: Iterable[PinTarget]) -> str:
@@ -171,35 +171,35 @@ def render_pin_subject(language: str, targets: Iterable[PinTarget]) -> str:
     return f"{_TEXTS[Language(language)].pin_subject()} {disarm_words(pins)}"
 
 
-def render_report_marker(job: RunnerJob, report: Report) -> str:
+def render_report_marker(spec: AttemptSpec, report: Report) -> str:
     """Return the hidden marker line that identifies the description or comment with this report."""
     # JSON does not tell lists from tuples, so a report keeps its marker when it is read from disk.
     # The empty lists keep the markers of earlier releases, which had two more fields.
     caveats = (report.proof.broke_off, report.stand_ins, report.only_in_workspace)
-    fields = (job.repair_number, report.profile, report.summary, report.tests, (), *caveats, ())
+    fields = (spec.repair_number, report.profile, report.summary, report.tests, (), *caveats, ())
     return render_agent_mark(hash_text(json.dumps(fields)))
 
 
-def render_update_comment(job: RunnerJob, report: Report) -> str:
+def render_update_comment(spec: AttemptSpec, report: Report) -> str:
     """Return the comment that reports a push to a pull request that was open already."""
-    texts = _get_texts(job)
+    texts = _get_texts(spec)
     return _join_blocks(
         texts.repair_broke_off() if report.proof.broke_off else "",
-        _render_report(job, report, texts.updated_by(profile=report.profile, is_script=report.is_script)),
+        _render_report(spec, report, texts.updated_by(profile=report.profile, is_script=report.is_script)),
     )
 
 
-def render_pull_description(job: RunnerJob, report: Report, issue: str = "", template: str = "") -> str:
+def render_pull_description(spec: AttemptSpec, report: Report, issue: str = "", template: str = "") -> str:
     """Return the description of a new pull request. ``issue`` is the text of its issue."""
-    texts = _get_texts(job)
+    texts = _get_texts(spec)
     # GitHub knows its keywords only in English.
-    trailers = (f"Closes #{job.number}", *(f"Depends-On: {item}" for item in job.depends_on))
+    trailers = (f"Closes #{spec.number}", *(f"Depends-On: {item}" for item in spec.depends_on))
     ending = _join_blocks(texts.issue_heading(), "\n".join(trailers))
     length = MAX_PART_LENGTH
     while True:
         description = _join_blocks(
-            _render_report(job, report, texts.written_by(profile=report.profile, is_script=report.is_script), length),
-            _render_criteria(job, issue, length),
+            _render_report(spec, report, texts.written_by(profile=report.profile, is_script=report.is_script), length),
+            _render_criteria(spec, issue, length),
             _render_pull_template(template, ending, length),
             ending,
         )
@@ -209,12 +209,12 @@ def render_pull_description(job: RunnerJob, report: Report, issue: str = "", tem
         length //= 2
 
 
-def render_joint_pull_footer(job: RunnerJob, template: str) -> str:
+def render_joint_pull_footer(spec: AttemptSpec, template: str) -> str:
     """Return the text with which a plan's joint pull request ends, after the sections of its issues."""
     return _join_blocks(
         _FOOTER_MARK,
-        _get_texts(job).joint_footer(),
-        _render_pull_template(template, f"Closes #{job.number}", MAX_PART_LENGTH),
+        _get_texts(spec).joint_footer(),
+        _render_pull_template(template, f"Closes #{spec.number}", MAX_PART_LENGTH),
     )
 
 
@@ -229,21 +229,21 @@ def render_section_marker(issue: int) -> str:
     return render_agent_mark(hash_text(f"section {issue}"))
 
 
-def add_issue_section(description: str, job: RunnerJob, report: Report, issue: str) -> str:
-    """Return the description of a plan's joint pull request with a section for ``job`` added, unless it has one.
+def add_issue_section(description: str, spec: AttemptSpec, report: Report, issue: str) -> str:
+    """Return the description of a plan's joint pull request with a section for ``spec`` added, unless it has one.
 
     ``issue`` is the issue's text. Raises Outage if not even the lines that close the issue fit.
     """
-    mark = render_section_marker(job.number)
+    mark = render_section_marker(spec.number)
     if mark in description:
         return description
-    external_dependencies = (item for item in job.depends_on if not item.startswith(f"{job.repository}#"))
-    trailers = "\n".join((f"Closes #{job.number}", *(f"Depends-On: {item}" for item in external_dependencies)))
+    external_dependencies = (item for item in spec.depends_on if not item.startswith(f"{spec.repository}#"))
+    trailers = "\n".join((f"Closes #{spec.number}", *(f"Depends-On: {item}" for item in external_dependencies)))
     ending = _join_blocks(mark, trailers)
-    for section in _list_ever_shorter_sections(job, report, issue):
+    for section in _list_ever_shorter_sections(spec, report, issue):
         if _is_ending_readable(ending, _insert_above_footer(description, *[section] * _SECTION_ROOM_DIVISOR, ending)):
             return _insert_above_footer(description, section, ending)
-    return _add_ending(description, ending, job.item)
+    return _add_ending(description, ending, spec.item)
 
 
 def is_issue_described(description: str, issue: int) -> bool:
@@ -273,25 +273,25 @@ def _add_ending(description: str, ending: str, item: str) -> str:
     raise Outage(f"the description of the pull request has no room for {item}: shorten it")
 
 
-def _list_ever_shorter_sections(job: RunnerJob, report: Report, issue: str) -> Iterator[str]:
+def _list_ever_shorter_sections(spec: AttemptSpec, report: Report, issue: str) -> Iterator[str]:
     """Yield the forms of an issue's section. The shortest has only the title and the verdict."""
     for length in _PART_LENGTHS:
-        yield _render_issue_section(job, report, issue, length)
-    verdict = _judge_commits(job, job.number, _list_commits(job, report))
-    block = render_verdict_block(job.number, verdict, Language(job.language), length=120)
-    yield _join_blocks(_render_section_heading(job), block)
+        yield _render_issue_section(spec, report, issue, length)
+    verdict = _judge_commits(spec, spec.number, _list_commits(spec, report))
+    block = render_verdict_block(spec.number, verdict, Language(spec.language), length=120)
+    yield _join_blocks(_render_section_heading(spec), block)
 
 
-def _render_section_heading(job: RunnerJob) -> str:
-    return f"# {quote_as_code(render_issue_title(job), MAX_TITLE_LENGTH)}"
+def _render_section_heading(spec: AttemptSpec) -> str:
+    return f"# {quote_as_code(render_issue_title(spec), MAX_TITLE_LENGTH)}"
 
 
-def _render_issue_section(job: RunnerJob, report: Report, issue: str, length: int) -> str:
-    texts = _get_texts(job)
+def _render_issue_section(spec: AttemptSpec, report: Report, issue: str, length: int) -> str:
+    texts = _get_texts(spec)
     return _join_blocks(
-        _render_section_heading(job),
-        _render_report(job, report, texts.section_by(profile=report.profile, is_script=report.is_script), length),
-        _render_criteria(job, issue, length),
+        _render_section_heading(spec),
+        _render_report(spec, report, texts.section_by(profile=report.profile, is_script=report.is_script), length),
+        _render_criteria(spec, issue, length),
         texts.issue_heading(),
     )
 
@@ -304,44 +304,44 @@ def _is_ending_readable(ending: str, description: str) -> bool:
     return all(link in statements for link in _parse_link_statements(ending)[:-1])
 
 
-def _render_report(job: RunnerJob, report: Report, byline: str, length: int = MAX_PART_LENGTH) -> str:
-    decisions = _render_decisions(job, report, length)
-    verdict = _judge_commits(job, job.number, _list_commits(job, report))
+def _render_report(spec: AttemptSpec, report: Report, byline: str, length: int = MAX_PART_LENGTH) -> str:
+    decisions = _render_decisions(spec, report, length)
+    verdict = _judge_commits(spec, spec.number, _list_commits(spec, report))
     return _join_blocks(
-        enclose_part(RenewedPart.SUMMARY, job.number, _render_summary(job, report, length)),
+        enclose_part(RenewedPart.SUMMARY, spec.number, _render_summary(spec, report, length)),
         byline,
-        render_report_marker(job, report),
-        render_verdict_block(job.number, verdict, Language(job.language), length, covers_pull=job.is_persons_pull),
-        decisions and enclose_part(RenewedPart.DECISIONS, job.number, decisions),
-        enclose_part(RenewedPart.EVIDENCE, job.number, _render_evidence(job, report, length)),
+        render_report_marker(spec, report),
+        render_verdict_block(spec.number, verdict, Language(spec.language), length, covers_pull=spec.is_persons_pull),
+        decisions and enclose_part(RenewedPart.DECISIONS, spec.number, decisions),
+        enclose_part(RenewedPart.EVIDENCE, spec.number, _render_evidence(spec, report, length)),
     )
 
 
-def _render_summary(job: RunnerJob, report: Report, length: int) -> str:
+def _render_summary(spec: AttemptSpec, report: Report, length: int) -> str:
     if report.is_script:
-        language = Language(job.language)
+        language = Language(spec.language)
         copy_facts = render_remarks(word_copy_facts(report.proof, language), language, length)
-        return _join_blocks(_render_script_summary(job), copy_facts)
-    texts = _get_texts(job)
+        return _join_blocks(_render_script_summary(spec), copy_facts)
+    texts = _get_texts(spec)
     return _render_quote(texts.summary(), read_agent_report(report.summary).summary, length) or texts.no_summary()
 
 
-def _render_decisions(job: RunnerJob, report: Report, length: int) -> str:
+def _render_decisions(spec: AttemptSpec, report: Report, length: int) -> str:
     decisions = "\n".join(f"- {decision}" for decision in read_agent_report(report.summary).decisions)
-    return _render_quote(_get_texts(job).decisions(), decisions, length)
+    return _render_quote(_get_texts(spec).decisions(), decisions, length)
 
 
-def _render_evidence(job: RunnerJob, report: Report, length: int) -> str:
+def _render_evidence(spec: AttemptSpec, report: Report, length: int) -> str:
     """Return the tests of the pushed commit, and what the verdict does not say of the newest review.
 
     A mere merge of the base gets no review.
     """
-    texts = _get_texts(job)
-    language = Language(job.language)
-    commits = [row for row in _list_commits(job, report) if row.issue == job.number]
+    texts = _get_texts(spec)
+    language = Language(spec.language)
+    commits = [row for row in _list_commits(spec, report) if row.issue == spec.number]
     results = word_command_results(report.tests, commits, language)
     reviewed = next((row for row in reversed(commits) if row.review), commits[-1])
-    in_verdict = [remark for reason in _judge_commits(job, job.number, commits).reasons for remark in reason.details]
+    in_verdict = [remark for reason in _judge_commits(spec, spec.number, commits).reasons for remark in reason.details]
     remarks = (remark for remark in word_review(reviewed.review, language) if remark not in in_verdict)
     review = render_remarks(remarks, language, length)
     return _join_blocks(
@@ -353,14 +353,14 @@ def _render_evidence(job: RunnerJob, report: Report, length: int) -> str:
     )
 
 
-def _render_script_summary(job: RunnerJob) -> str:
-    if job.revert:
-        return _get_texts(job).revert_summary(changes=job.revert.changes)
-    if job.copy is None:
-        return _get_texts(job).script_summary()
-    source = job.copy.task.source
-    return _get_texts(job).copy_summary(
-        path=disarm_words(source.path), repository=job.copy.repository, commit=source.commit[:12]
+def _render_script_summary(spec: AttemptSpec) -> str:
+    if spec.revert:
+        return _get_texts(spec).revert_summary(changes=spec.revert.changes)
+    if spec.copy is None:
+        return _get_texts(spec).script_summary()
+    source = spec.copy.task.source
+    return _get_texts(spec).copy_summary(
+        path=disarm_words(source.path), repository=spec.copy.repository, commit=source.commit[:12]
     )
 
 
@@ -369,9 +369,9 @@ def _render_command_results(results: CommandResults, length: int) -> str:
     return _render_code_list(words, results.commands, length) or words
 
 
-def _render_criteria(job: RunnerJob, issue: str, length: int) -> str:
-    criteria = "\n".join(f"- {criterion}" for criterion in list_criteria(job.title, issue))
-    return _render_quote(_get_texts(job).criteria(), criteria, length)
+def _render_criteria(spec: AttemptSpec, issue: str, length: int) -> str:
+    criteria = "\n".join(f"- {criterion}" for criterion in list_criteria(spec.title, issue))
+    return _render_quote(_get_texts(spec).criteria(), criteria, length)
 
 
 def _render_pull_template(template: str, ending: str, length: int) -> str:
@@ -411,5 +411,5 @@ def _join_blocks(*blocks: str) -> str:
     return "\n\n".join(filter(None, blocks))
 
 
-def _get_texts(job: RunnerJob) -> TemplateMacros:
-    return _TEXTS[Language(job.language)]
+def _get_texts(spec: AttemptSpec) -> TemplateMacros:
+    return _TEXTS[Language(spec.language)]

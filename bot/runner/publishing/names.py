@@ -9,7 +9,7 @@ from bot.basics.vocabulary import Language
 from bot.github.own.agent_mark import render_agent_mark
 from bot.github.writes.marker import hash_text
 from bot.runner_api.agent_tools import ContextReport
-from bot.runner_api.runs import RunnerJob
+from bot.runner_api.runs import AttemptSpec
 from bot.text.disarm import disarm_text, disarm_words
 from bot.text.hidden_text import strip_invisible_characters
 from bot.text.templates import MessageTemplates
@@ -67,31 +67,31 @@ def _to_line(words: str) -> str:
     return "".join(filter(str.isprintable, " ".join(strip_invisible_characters(words).split())))
 
 
-def render_issue_title(job: RunnerJob) -> str:
+def render_issue_title(spec: AttemptSpec) -> str:
     """Return the issue's title as one line, in which "Fixes #3" closes nothing."""
-    return disarm_words(_to_line(job.title) or f"Issue {job.number}")[:MAX_TITLE_LENGTH]
+    return disarm_words(_to_line(spec.title) or f"Issue {spec.number}")[:MAX_TITLE_LENGTH]
 
 
-def _render_plan_title(job: RunnerJob) -> str:
-    return disarm_words(_to_line(job.joint.title))[:MAX_TITLE_LENGTH] if job.joint else ""
+def _render_plan_title(spec: AttemptSpec) -> str:
+    return disarm_words(_to_line(spec.joint.title))[:MAX_TITLE_LENGTH] if spec.joint else ""
 
 
-def render_commit_subject(job: RunnerJob, subject: str = "") -> str:
+def render_commit_subject(spec: AttemptSpec, subject: str = "") -> str:
     """Return the agent's ``subject``, or else one with the issue's title. A revert has that of its plan."""
     if cleaned := clean_name(subject):
         return cleaned
-    if not job.repair_number:
+    if not spec.repair_number:
         # The issue of a revert has only numbers in its title, while its plan quotes the title of the reverted work.
-        return (_render_plan_title(job) if job.revert else "") or render_issue_title(job)
-    return f"{_TEXTS[Language(job.language)].repair_subject(reasons=job.needs_repair)} {render_issue_title(job)}"
+        return (_render_plan_title(spec) if spec.revert else "") or render_issue_title(spec)
+    return f"{_TEXTS[Language(spec.language)].repair_subject(reasons=spec.needs_repair)} {render_issue_title(spec)}"
 
 
-def render_pull_title(job: RunnerJob, title: str = "", subject: str = "") -> str:
+def render_pull_title(spec: AttemptSpec, title: str = "", subject: str = "") -> str:
     """Return the agent's ``title`` or ``subject``, or else the title of a revert, a short plan's, or the issue's."""
-    plan_title = _render_plan_title(job)
+    plan_title = _render_plan_title(spec)
     is_short = 0 < len(plan_title) <= SHORT_TITLE_LENGTH and not plan_title.endswith("…")
-    is_fitting = is_short or (job.revert and plan_title)
-    return clean_name(title) or clean_name(subject) or (plan_title if is_fitting else render_issue_title(job))
+    is_fitting = is_short or (spec.revert and plan_title)
+    return clean_name(title) or clean_name(subject) or (plan_title if is_fitting else render_issue_title(spec))
 
 
 def mark_own_title(description: str, title: str) -> str:
@@ -101,7 +101,9 @@ def mark_own_title(description: str, title: str) -> str:
     return marked if count else f"{mark}\n\n{description}"
 
 
-def may_replace_title(job: RunnerJob, context: ContextReport, *, title: str, description: str, new_title: str) -> bool:
+def may_replace_title(
+    spec: AttemptSpec, context: ContextReport, *, title: str, description: str, new_title: str
+) -> bool:
     """Return whether ``title`` is a runner's, or an open remark of a maintainer speaks of the title."""
     for remark in context.get("reviews", ()):
         text = remark.get("text") or ""
@@ -111,4 +113,4 @@ def may_replace_title(job: RunnerJob, context: ContextReport, *, title: str, des
             return True
     if _TITLE_MARK_PATTERN.search(description):
         return mark_own_title(description, title) == description
-    return title in (render_issue_title(job), _render_plan_title(job))  # Earlier releases left no mark.
+    return title in (render_issue_title(spec), _render_plan_title(spec))  # Earlier releases left no mark.

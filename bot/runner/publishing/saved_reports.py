@@ -27,7 +27,7 @@ from bot.runner.publishing.description import (
     renew_description,
     update_verdicts,
 )
-from bot.runner_api.runs import RunnerJob
+from bot.runner_api.runs import AttemptSpec
 from bot.system.files import remove_file
 
 MAX_PUSH_SECONDS = 600
@@ -38,7 +38,7 @@ MAX_PUSH_SECONDS = 600
 class SavedReport:
     """What people are to be told about ``commit``. It contains no secrets."""
 
-    job: RunnerJob
+    job: AttemptSpec
     commit: str
     report: Report
     issue_text: str
@@ -64,20 +64,20 @@ def read_report(path: Path) -> SavedReport | None:
 
 
 async def post_report(
-    parts: RunnerParts, job: RunnerJob, report: Report, pull: IssueRef, *, is_newest: bool = True
+    parts: RunnerParts, spec: AttemptSpec, report: Report, pull: IssueRef, *, is_newest: bool = True
 ) -> None:
     """Post ``report`` as a comment on ``pull`` unless it is there, and remove its file. Raises Outage.
 
     The newest commit also renews a runner's description. An older one can only add a doubt to the verdicts there.
     """
-    results = {verdict.result for verdict in find_changed_verdicts(job, report).values()}
-    if not job.is_persons_pull and (is_newest or results == {Verdict.WORTH_A_LOOK}):
+    results = {verdict.result for verdict in find_changed_verdicts(spec, report).values()}
+    if not spec.is_persons_pull and (is_newest or results == {Verdict.WORTH_A_LOOK}):
         update = renew_description if is_newest else update_verdicts
-        await edit_description(parts.pulls, pull, partial(update, job, report))
-    if is_worth_comment(job, report):
-        comment = render_update_comment(job, report)
-        await post_comment_once(parts.pulls.github, pull, comment, render_report_marker(job, report))
-    remove_file(locate_report(parts.folder, job.item, job.repair_number))
+        await edit_description(parts.pulls, pull, partial(update, spec, report))
+    if is_worth_comment(spec, report):
+        comment = render_update_comment(spec, report)
+        await post_comment_once(parts.pulls.github, pull, comment, render_report_marker(spec, report))
+    remove_file(locate_report(parts.folder, spec.item, spec.repair_number))
 
 
 async def post_overdue_reports(parts: RunnerParts) -> None:
@@ -92,10 +92,10 @@ async def post_overdue_reports(parts: RunnerParts) -> None:
 
 
 async def _post_if_pushed(parts: RunnerParts, saved: SavedReport, age_seconds: float) -> None:
-    job = saved.job
-    pull = IssueRef(RepoName(*job.repository.split("/")), job.pull_request or 0)
+    spec = saved.job
+    pull = IssueRef(RepoName(*spec.repository.split("/")), spec.pull_request or 0)
     if await parts.pulls.contains_commit(pull, saved.commit):
         is_newest = await parts.pulls.has_head(pull, saved.commit)
-        await post_report(parts, job, saved.report, pull, is_newest=is_newest)
+        await post_report(parts, spec, saved.report, pull, is_newest=is_newest)
     elif age_seconds > MAX_PUSH_SECONDS:
-        remove_file(locate_report(parts.folder, job.item, job.repair_number))
+        remove_file(locate_report(parts.folder, spec.item, spec.repair_number))

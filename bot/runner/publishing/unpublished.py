@@ -13,7 +13,7 @@ from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
 from bot.runner.publishing.delivery import sanitize_text
 from bot.runner.publishing.description import get_earlier_unpublished
-from bot.runner_api.runs import RunnerJob
+from bot.runner_api.runs import AttemptSpec
 from bot.text.plain import truncate_line
 from bot.text.templates import MessageTemplates
 
@@ -22,16 +22,16 @@ _MAX_LIST_CHARS = 1_500
 _MAX_PATH_CHARS = 120
 
 
-async def add_unpublished_list(parts: RunnerParts, job: RunnerJob, workspace: Workspace, words: str) -> str:
+async def add_unpublished_list(parts: RunnerParts, spec: AttemptSpec, workspace: Workspace, words: str) -> str:
     """Return an agent's reply or question, followed by its unpublished changes that no verdict shows."""
     changes: tuple[UnpublishedChange, ...] = ()
     with suppress(Outage):  # A damaged workspace must not cost the words.
         await workspace.collect_changes()
-        changes = tuple(row for row in await workspace.list_unpublished() if row not in get_earlier_unpublished(job))
+        changes = tuple(row for row in await workspace.list_unpublished() if row not in get_earlier_unpublished(spec))
     if not changes:
         return words
-    clean = partial(sanitize_text, parts, job, workspace)
-    language = Language(job.language)
+    clean = partial(sanitize_text, parts, spec, workspace)
+    language = Language(spec.language)
     remarks = word_unpublished(clean_record(changes, clean, _MAX_PATH_CHARS), language)
     ending = f"\n\n{_TEXTS[language].unpublished()}\n{render_remarks(remarks, language, _MAX_LIST_CHARS)}"
     return (truncate_line(clean(words), MAX_TEXT_LENGTHS["question"] - len(ending) - 1) + ending).strip()

@@ -60,8 +60,8 @@ class ReadingAgent:
                 reported_dollars += run.dollars
         return reported_dollars + estimated_dollars
 
-    def _allot_next_run(self, launch_job: launch.LaunchJob) -> launch.LaunchJob | None:
-        """Return the job with the time and money for one more run, or None if either is used up."""
+    def _allot_next_run(self, launch_spec: launch.LaunchSpec) -> launch.LaunchSpec | None:
+        """Return the launch spec with the time and money for one more run, or None if either is used up."""
         minutes = self.seconds_left / 60
         dollars = self._most_dollars
         if dollars is not None:
@@ -69,12 +69,12 @@ class ReadingAgent:
             dollars *= DOLLAR_SHARE_PER_RUN
         if minutes <= 0 or (dollars is not None and dollars <= 0):
             return None
-        return replace(launch_job, minutes=minutes, dollars=dollars)
+        return replace(launch_spec, minutes=minutes, dollars=dollars)
 
     @contextmanager
-    def _count_run(self, job: launch.LaunchJob) -> Iterator[ProgramProgress]:
+    def _count_run(self, launch_spec: launch.LaunchSpec) -> Iterator[ProgramProgress]:
         """Yield the progress of a new run of the agent, which counts against the allowance."""
-        progress = ProgramProgress(most_dollars=job.dollars)
+        progress = ProgramProgress(most_dollars=launch_spec.dollars)
         self._runs.append(progress)
         try:
             yield progress
@@ -83,15 +83,15 @@ class ReadingAgent:
             raise
 
     async def ask(
-        self, launch_job: launch.LaunchJob, job_input: ReadingInput, answer_name: str = ANSWER_FILE
+        self, launch_spec: launch.LaunchSpec, job_input: ReadingInput, answer_name: str = ANSWER_FILE
     ) -> ReadingResult:
         """Run the agent within what is left of the allowance, and return its answer. Raises CannotStart and OSError."""
-        if (job := self._allot_next_run(launch_job)) is None:
+        if (run_spec := self._allot_next_run(launch_spec)) is None:
             return ReadingResult(job_input.number, fault=CrewFault.AGENT_LIMIT)
-        answer_file = job.workspace / answer_name
+        answer_file = run_spec.workspace / answer_name
         remove_tree(answer_file)
-        with self._count_run(job) as progress:
-            ending = await run_agent_through_outages(job, f"{job_input.prompt}\n{ONE_TURN_RULE}\n", progress)
+        with self._count_run(run_spec) as progress:
+            ending = await run_agent_through_outages(run_spec, f"{job_input.prompt}\n{ONE_TURN_RULE}\n", progress)
         result = read_answer_file(answer_file, job_input.number)
         if result.fault is not CrewFault.NO_ANSWER_FILE:
             return result
@@ -99,8 +99,8 @@ class ReadingAgent:
             return replace(result, fault=CrewFault.AGENT_LIMIT, detail=ending.detail)
         if ending.kind == "looped":  # It has reached its model, so a trivial task would show nothing.
             return replace(result, fault=CrewFault.AGENT_FAILED, detail=ending.detail)
-        is_cost_assumed = progress.dollars is None and job.dollars is not None
-        if is_cost_assumed and await self._does_probe_fail_alike(job, ending):
+        is_cost_assumed = progress.dollars is None and run_spec.dollars is not None
+        if is_cost_assumed and await self._does_probe_fail_alike(run_spec, ending):
             progress.dollars = 0  # It did not reach its model.
             detail = f"{ending.detail}, and does no better on a trivial task"
             return replace(result, fault=CrewFault.AGENT_FAILED, detail=detail)
@@ -108,12 +108,12 @@ class ReadingAgent:
             return result
         return replace(result, fault=CrewFault.AGENT_FAILED, detail=ending.detail)
 
-    async def _does_probe_fail_alike(self, launch_job: launch.LaunchJob, ending: supervise.ProgramEnding) -> bool:
+    async def _does_probe_fail_alike(self, launch_spec: launch.LaunchSpec, ending: supervise.ProgramEnding) -> bool:
         """Give the agent the trivial task, as an attempt does, and return whether that fails like ``ending``."""
-        if (job := self._allot_next_run(launch_job)) is None:
+        if (run_spec := self._allot_next_run(launch_spec)) is None:
             return False
-        with self._count_run(job) as progress:
-            if not await does_probe_fail_alike(job, ending, self._git, progress):
+        with self._count_run(run_spec) as progress:
+            if not await does_probe_fail_alike(run_spec, ending, self._git, progress):
                 return False
         progress.dollars = progress.dollars or 0
         return True

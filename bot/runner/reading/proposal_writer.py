@@ -41,7 +41,7 @@ class ProposalWriter:
         folder = parts.folder.get_reading_files(parts.profile.name).scratch
         # Each reading has a new folder, since Windows may refuse to delete the last one.
         self._scratch = ScratchFolder(parts, job, folder / lease[:6], attachments)
-        self._launch_job = launch.LaunchJob(
+        self._launch_spec = launch.LaunchSpec(
             profile=parts.profile.without_steps(),
             repository="",
             workspace=self._scratch.workspace,
@@ -60,7 +60,7 @@ class ProposalWriter:
             if not self._has_checkouts:
                 await self._prepare_folder()
             if job_input.prompt:
-                result = await self._agent.ask(self._launch_job, job_input)
+                result = await self._agent.ask(self._launch_spec, job_input)
             else:
                 result = ReadingResult(job_input.number, quotes=await self._scratch.find_quotes(job_input.texts))
         except launch.CannotStart as error:
@@ -68,7 +68,7 @@ class ProposalWriter:
         except (Outage, OSError) as error:
             result = ReadingResult(job_input.number, fault=CrewFault.NO_CHECKOUT, detail=str(error))
         result = replace(result, missing_checkouts=tuple(self._scratch.missing_checkouts))
-        mask = self._launch_job.secrets.mask
+        mask = self._launch_spec.secrets.mask
         result = replace(result, answer=mask(result.answer), detail=mask(result.detail))
         if len(to_plain_json(result)) > MAX_RESULT_BYTES:
             detail = f"{ANSWER_FILE} is too large to be sent"

@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from copy import replace
 
 from bot.runner.agents.installed_programs import explain_bubblewrap_fault, find_missing_program, name_missing_program
-from bot.runner.agents.launch import CannotStart, LaunchJob
+from bot.runner.agents.launch import CannotStart, LaunchSpec
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.suite_command import run_test_command
 from bot.runner.git.clone import ORIGIN_REF_PREFIX
@@ -25,23 +25,23 @@ from bot.toolchains.suites.change import CommitFiles
 from bot.toolchains.suites.error_lines import list_error_lines
 
 
-async def run_command(job: LaunchJob, command: ProjectCommand) -> CommandRun:
+async def run_command(launch_spec: LaunchSpec, command: ProjectCommand) -> CommandRun:
     """Run one test command. Raises CannotStart and OSError."""
-    is_unproven = job.is_unproven(command)
-    run = CommandRun(command, job.format_for_people(command), has_passed=False, is_unproven=is_unproven)
+    is_unproven = launch_spec.is_unproven(command)
+    run = CommandRun(command, launch_spec.format_for_people(command), has_passed=False, is_unproven=is_unproven)
     try:
-        return await _start_command(job, run)
+        return await _start_command(launch_spec, run)
     except CannotStart as error:
         if not is_unproven:
             raise
-        detail = "the test command cannot start" + explain_bubblewrap_fault(job, error)
-        run = replace(run, detail=detail, output=job.secrets.mask(str(error)))
-        return _add_missing_program(run, name_missing_program(job, error))
+        detail = "the test command cannot start" + explain_bubblewrap_fault(launch_spec, error)
+        run = replace(run, detail=detail, output=launch_spec.secrets.mask(str(error)))
+        return _add_missing_program(run, name_missing_program(launch_spec, error))
 
 
-async def _start_command(job: LaunchJob, run: CommandRun) -> CommandRun:
+async def _start_command(launch_spec: LaunchSpec, run: CommandRun) -> CommandRun:
     """Run the command of ``run``, and return ``run`` with its result. Raises CannotStart and OSError."""
-    ended = await run_test_command(job, run.command)
+    ended = await run_test_command(launch_spec, run.command)
     run = replace(
         run,
         has_passed=ended.ending.kind == "exited",
@@ -53,7 +53,7 @@ async def _start_command(job: LaunchJob, run: CommandRun) -> CommandRun:
     if run.names_its_failures:
         return replace(run, error_lines=tuple(await asyncio.to_thread(list_error_lines, run.output)))
     if ended.ending.kind == "crashed" and not run.report.failing:
-        return _add_missing_program(run, find_missing_program(job, run.output))
+        return _add_missing_program(run, find_missing_program(launch_spec, run.output))
     return run
 
 
@@ -62,7 +62,7 @@ def _add_missing_program(run: CommandRun, program: str) -> CommandRun:
 
 
 async def record_proven_commands(
-    job: LaunchJob, git: Git, target: CheckoutTarget, proposals: Sequence[ProjectCommand]
+    launch_spec: LaunchSpec, git: Git, target: CheckoutTarget, proposals: Sequence[ProjectCommand]
 ) -> None:
     """Remember that ``proposals`` have worked on ``target``, unless they may need unmerged work. Raises Outage.
 
@@ -78,36 +78,38 @@ async def record_proven_commands(
         before, after = await read_project_files(git, merged), await read_project_files(git, target.commit)
         proposals = [command for command in proposals if not may_need_work(command, before, after, changed)]
     for command in proposals:
-        _record_proven_command(job, command)
+        _record_proven_command(launch_spec, command)
 
 
-def _record_proven_command(job: LaunchJob, command: ProjectCommand) -> None:
+def _record_proven_command(launch_spec: LaunchSpec, command: ProjectCommand) -> None:
     """Remember that the proposal ``command`` has worked, or say in the log why that is impossible."""
     try:
-        job.profile.unproven.discard(job.repository, (command,))
+        launch_spec.profile.unproven.discard(launch_spec.repository, (command,))
     except OSError as error:  # A runner in a container may only read its settings.
         add_to_log(
-            job.log,
-            f"`{job.format_for_people(command)}` has worked, but still counts as a proposal, for which no work waits. "
-            f"Delete {error.filename}, which ecos could not do: {error.strerror}",
+            launch_spec.log,
+            f"`{launch_spec.format_for_people(command)}` has worked, but still counts as a proposal, "
+            f"for which no work waits. Delete {error.filename}, which ecos could not do: {error.strerror}",
         )
 
 
-async def inspect_runs(job: LaunchJob, git: Git, commit: str, runs: Sequence[CommandRun]) -> tuple[CommandRun, ...]:
+async def inspect_runs(
+    launch_spec: LaunchSpec, git: Git, commit: str, runs: Sequence[CommandRun]
+) -> tuple[CommandRun, ...]:
     """Return ``runs`` with what a comparison needs to know from the files of ``commit``. Raises Outage."""
     if all(run.has_passed for run in runs):
         return tuple(runs)
-    return await inspect_files(git, commit, lambda files: tuple(_inspect_run(job, run, files) for run in runs))
+    return await inspect_files(git, commit, lambda files: tuple(_inspect_run(launch_spec, run, files) for run in runs))
 
 
-def _inspect_run(job: LaunchJob, run: CommandRun, files: CommitFiles) -> CommandRun:
+def _inspect_run(launch_spec: LaunchSpec, run: CommandRun, files: CommitFiles) -> CommandRun:
     if run.is_set_up:
         return run
     is_lint = run.report.counts is None and is_lint_command(run.command, files)
     return replace(
         run,
         is_lint=is_lint,
-        misses_stand_ins=is_lint and bool(job.link.commands) and checks_imports_elsewhere(run.command, files),
+        misses_stand_ins=is_lint and bool(launch_spec.link.commands) and checks_imports_elsewhere(run.command, files),
         hides_later_steps=run.names_its_failures and has_later_steps(run.command, run.report.suite_count, files),
         identities=identify_numbered_tests(run.report.failing, run.command.folder, files),
     )

@@ -98,17 +98,17 @@ class CommitTester:
         add_to_log(self.log, f"=== {target.commit[:12]} once more, with no other test run beside it")
         return combine_tries(first, await self._run(target, surroundings, commands, settled, is_alone=True))
 
-    async def run_in_workspace(self, target: CheckoutTarget, job: launch.LaunchJob) -> SuiteRun:
-        """Run the test commands in the workspace of ``job``, which is set up and has the files of ``target``."""
+    async def run_in_workspace(self, target: CheckoutTarget, launch_spec: launch.LaunchSpec) -> SuiteRun:
+        """Run the test commands in the workspace of ``launch_spec``, which is set up with the files of ``target``."""
         async with take_run_lock(self.parts.workspaces.git, self._get_clone(target).folder, is_alone=False):
-            runs = [await run_command(job, command) for command in self._list_test_commands(target)]
-        return SuiteRun(await inspect_runs(job, self._get_clone(target).git, target.commit, runs))
+            runs = [await run_command(launch_spec, command) for command in self._list_test_commands(target)]
+        return SuiteRun(await inspect_runs(launch_spec, self._get_clone(target).git, target.commit, runs))
 
     @asynccontextmanager
     async def check_out(
         self, target: CheckoutTarget, surroundings: Surroundings
-    ) -> AsyncIterator[tuple[FreshCheckout, launch.LaunchJob]]:
-        """Yield a fresh checkout of ``target``, and the job with which commands run there. Raises BuildFailed."""
+    ) -> AsyncIterator[tuple[FreshCheckout, launch.LaunchSpec]]:
+        """Yield a fresh checkout of ``target``, and the launch spec for commands there. Raises BuildFailed."""
         parts = self.parts
         async with check_out_fresh(parts.workspaces, target, surroundings.list_copies()) as checkout:
             if surroundings.move_tree not in (None, checkout.folder.tree):
@@ -116,7 +116,7 @@ class CommitTester:
             local_files = target.base.local_files
             if local_files.withheld_names:
                 add_to_log(self.log, explain_withheld_files(local_files.withheld_names))
-            job = launch.LaunchJob(
+            launch_spec = launch.LaunchSpec(
                 parts.profile,
                 target.base.repository,
                 workspace=checkout.folder.tree,
@@ -132,9 +132,11 @@ class CommitTester:
             )
             builder = SiblingBuilder(parts, target.base, surroundings)
             plain = PlainCheckout(checkout.tree, checkout.folder.tree)
-            job = await prepare_checkout(plain, job, surroundings, local_files, builder.provide_archives)
+            launch_spec = await prepare_checkout(
+                plain, launch_spec, surroundings, local_files, builder.provide_archives
+            )
             checkout.write_files(surroundings.move_files)
-            yield checkout, job if self.with_caches else _leave_out_caches(job)
+            yield checkout, launch_spec if self.with_caches else _leave_out_caches(launch_spec)
 
     async def _run(
         self,
@@ -154,20 +156,22 @@ class CommitTester:
         try:
             async with (
                 take_run_lock(self.parts.workspaces.git, self._get_clone(target).folder, is_alone=is_alone),
-                self.check_out(target, surroundings) as (_, job),
+                self.check_out(target, surroundings) as (_, launch_spec),
             ):
-                set_up = await run_set_up(job, surroundings, skipped_set_up)
-                await record_proven_commands(job, git, target, set_up.working_proposals)
+                set_up = await run_set_up(launch_spec, surroundings, skipped_set_up)
+                await record_proven_commands(launch_spec, git, target, set_up.working_proposals)
                 if set_up.failure:
                     return SuiteRun(set_up_failure=set_up.failure)
                 runs = [*settled_set_up, *map(CommandRun.from_unproven_set_up, set_up.unproven_failures)]
                 if not set_up.lacks_links:
-                    runs += [settled_tests.get(command) or await run_command(job, command) for command in commands]
+                    runs += [
+                        settled_tests.get(command) or await run_command(launch_spec, command) for command in commands
+                    ]
         except BuildFailed as error:
             return SuiteRun(set_up_failure=error.failure)
         working_proposals = [run.command for run in runs if run.is_unproven and run.checks_something]
-        await record_proven_commands(job, git, target, working_proposals)
-        inspected = await inspect_runs(job, git, target.commit, runs)
+        await record_proven_commands(launch_spec, git, target, working_proposals)
+        inspected = await inspect_runs(launch_spec, git, target.commit, runs)
         return SuiteRun(inspected, lacks_links=set_up.lacks_links)
 
     def _list_test_commands(self, target: CheckoutTarget) -> list[ProjectCommand]:
@@ -178,9 +182,11 @@ class CommitTester:
         return self.parts.workspaces.get_clone(target.base.remote)
 
 
-def _leave_out_caches(job: launch.LaunchJob) -> launch.LaunchJob:
-    """Return ``job`` with the variables that keep its installers from their caches."""
-    user = job.gather_variables(agent=False)
+def _leave_out_caches(launch_spec: launch.LaunchSpec) -> launch.LaunchSpec:
+    """Return ``launch_spec`` with the variables that keep its installers from their caches."""
+    user = launch_spec.gather_variables(agent=False)
     names = (*user.listed, *user.written)
-    variables = build_cacheless_variables(job.workspace, job.profile.setup_commands_for(job.repository), names)
-    return replace(job, link=replace(job.link, variables={**job.link.variables, **variables}))
+    variables = build_cacheless_variables(
+        launch_spec.workspace, launch_spec.profile.setup_commands_for(launch_spec.repository), names
+    )
+    return replace(launch_spec, link=replace(launch_spec.link, variables={**launch_spec.link.variables, **variables}))

@@ -5,7 +5,7 @@ from copy import replace
 from dataclasses import dataclass
 
 from bot.runner.agents.installed_programs import explain_bubblewrap_fault, name_missing_program
-from bot.runner.agents.launch import CannotStart, LaunchJob
+from bot.runner.agents.launch import CannotStart, LaunchSpec
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.libraries.set_up import run_set_up_command
 from bot.runner.libraries.surroundings import Surroundings
@@ -35,42 +35,44 @@ class SetUpRun:
         return self.unproven_failures[-1] if self.lacks_links else self.failure
 
 
-async def run_set_up(job: LaunchJob, surroundings: Surroundings, skipped: Collection[ProjectCommand] = ()) -> SetUpRun:
+async def run_set_up(
+    launch_spec: LaunchSpec, surroundings: Surroundings, skipped: Collection[ProjectCommand] = ()
+) -> SetUpRun:
     """Run the set-up commands until a proven one fails. One whose folder is missing has nothing to set up."""
-    if job.local_files_failure:
-        return SetUpRun(job.local_files_failure)
+    if launch_spec.local_files_failure:
+        return SetUpRun(launch_spec.local_files_failure)
     unproven_failures: list[SetUpFailure] = []
     working: list[ProjectCommand] = []
-    for command in job.setup_commands:
-        if command in skipped or not (job.workspace / command.folder).is_dir():
+    for command in launch_spec.setup_commands:
+        if command in skipped or not (launch_spec.workspace / command.folder).is_dir():
             continue
-        accepted = _find_accepted_command(command, job)
-        if not job.is_unproven(accepted):
-            if failure := await run_set_up_command(job, surroundings, command):
+        accepted = _find_accepted_command(command, launch_spec)
+        if not launch_spec.is_unproven(accepted):
+            if failure := await run_set_up_command(launch_spec, surroundings, command):
                 return SetUpRun(failure, tuple(unproven_failures), working_proposals=tuple(working))
-        elif failure := await _try_unproven_command(job, surroundings, command):
+        elif failure := await _try_unproven_command(launch_spec, surroundings, command):
             unproven_failures.append(replace(failure, command=accepted))
-            if job.link.commands and not command.folder:
+            if launch_spec.link.commands and not command.folder:
                 return SetUpRun(None, tuple(unproven_failures), lacks_links=True, working_proposals=tuple(working))
         else:
             working.append(accepted)
     return SetUpRun(None, tuple(unproven_failures), working_proposals=tuple(working))
 
 
-def _find_accepted_command(command: ProjectCommand, job: LaunchJob) -> ProjectCommand:
+def _find_accepted_command(command: ProjectCommand, launch_spec: LaunchSpec) -> ProjectCommand:
     """Return ``command`` as the profile has it, since a link may have put another in its place."""
-    originals = {changed: original for original, changed in job.link.replaced_setup.items()}
+    originals = {changed: original for original, changed in launch_spec.link.replaced_setup.items()}
     return command if command.folder else replace(command, words=originals.get(command.words, command.words))
 
 
 async def _try_unproven_command(
-    job: LaunchJob, surroundings: Surroundings, command: ProjectCommand
+    launch_spec: LaunchSpec, surroundings: Surroundings, command: ProjectCommand
 ) -> SetUpFailure | None:
     try:
-        return await run_set_up_command(job, surroundings, command)
+        return await run_set_up_command(launch_spec, surroundings, command)
     except CannotStart as error:
-        output = job.secrets.mask(str(error))
-        label = job.format_for_people(command)
-        detail = "the set-up command cannot start" + explain_bubblewrap_fault(job, error)
-        program = name_missing_program(job, error)
+        output = launch_spec.secrets.mask(str(error))
+        label = launch_spec.format_for_people(command)
+        detail = "the set-up command cannot start" + explain_bubblewrap_fault(launch_spec, error)
+        program = name_missing_program(launch_spec, error)
         return SetUpFailure(command, label, detail, output, printed=output, missing_program=program)

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 import pytest
 
 from bot.crews.brief import Brief
-from bot.crews.port import Job, Step
+from bot.crews.port import CrewRequest, Step
 from bot.crews.proposal import LookupKind, LookupQuestion, Proposal, SplitInstructions
 from bot.crews.settings import DEFAULT_SPLIT_BUDGET
 from bot.crews.split.due_steps import MAX_PROPOSALS
@@ -47,7 +47,7 @@ class Bot:
         bad = '"Bad"' in question.argument
         return json.dumps({"problems": [{"key": "N1", "text": "It is bad."}] if bad else []})
 
-    def job(self, *done: Step) -> Job:
+    def job(self, *done: Step) -> CrewRequest:
         return replace(make_crew_job(), brief=BRIEF, done=done, ask=self.ask)
 
 

@@ -25,7 +25,7 @@ DEPENDENCY = IssueId(WEB, 9)
 OWN_CODE = CodeOrigin(PROFILE, False)
 
 
-def describe_job(*rows, dependencies=()):
+def build_attempt_spec(*rows, dependencies=()):
     """Describe a job on the profile's pull request, on whose issue ``helper`` has worked too."""
     accounts = (build_account_row(profile=name) for name in (PROFILE, "helper", "tester"))
     run = build_run_row(build_attempt(), replace(build_attempt(), profile="helper", slot="my-desktop-2"))
@@ -52,11 +52,11 @@ def registration(has_wrapper, profile=PROFILE):
 def test_job_needs_all_repositories_that_the_work_uses_and_its_newest_commands():
     results = (build_result(siblings=((DOCS, "commit"),), commands_digest="old"), build_result(commands_digest="new"))
 
-    job = describe_job(record_results(*results), dependencies=[DEPENDENCY])
+    job = build_attempt_spec(record_results(*results), dependencies=[DEPENDENCY])
 
     assert (job.subject, job.owners, job.repos, job.own_repos) == ("acme/api#9", (PROFILE,), {API, WEB, DOCS}, {API})
     assert job.commands == types.TestedCommands("acme/api", "new", frozenset([RUNNER, "my-desktop"]))
-    assert describe_job().commands is None
+    assert build_attempt_spec().commands is None
 
 
 @pytest.mark.parametrize(
@@ -77,12 +77,12 @@ def test_job_needs_all_repositories_that_the_work_uses_and_its_newest_commands()
     ],
 )
 def test_code_counts_as_unwrapped_only_if_all_results_or_else_all_registrations_say_so(results, rows, code):
-    assert describe_job(record_results(*results), *rows).code == tuple(code)
+    assert build_attempt_spec(record_results(*results), *rows).code == tuple(code)
 
 
 def test_job_also_runs_the_code_of_unmerged_dependencies():
     wrapped = record_results(build_result("helper", has_wrapper=True), pull=DEPENDENCY)
 
-    job = describe_job(record_results(build_result()), wrapped, dependencies=[DEPENDENCY])
+    job = build_attempt_spec(record_results(build_result()), wrapped, dependencies=[DEPENDENCY])
 
     assert job.code == (OWN_CODE, CodeOrigin("helper", True))

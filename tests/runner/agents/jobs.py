@@ -13,7 +13,7 @@ from typing import Any
 import anyio
 import pytest
 
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.profiles import load_profile
 
 TOKEN = "the-token-of-this-issue"
@@ -32,12 +32,12 @@ def build_python_command(script: str) -> list[str]:
     return [sys.executable, "-S", "-c", script]
 
 
-def build_agent_job(folder: Path, **profile: Any) -> LaunchJob:
+def build_agent_job(folder: Path, **profile: Any) -> LaunchSpec:
     """Write a profile with the given settings into ``folder``, and return a job for it that keeps its files there."""
     (file := folder / "profiles.yml").write_text(json.dumps({"a": profile}), "utf-8")
     for name in ("work", "clone", "home"):
         (folder / name).mkdir(exist_ok=True)
-    return LaunchJob(
+    return LaunchSpec(
         load_profile("a", file, {}),
         "acme/api",
         workspace=folder / "work",
@@ -49,7 +49,7 @@ def build_agent_job(folder: Path, **profile: Any) -> LaunchJob:
     )
 
 
-def add_environment_variables(job: LaunchJob, **variables: str) -> LaunchJob:
+def add_environment_variables(job: LaunchSpec, **variables: str) -> LaunchSpec:
     """Return a copy of ``job`` in which the runner's environment also has ``variables``."""
     return replace(job, environment={**job.environment, **variables})
 

@@ -11,12 +11,12 @@ from bot.runner.agents.fence import bubblewrap
 from bot.runner.agents.fence.bubblewrap import iter_arguments
 from bot.runner.agents.fence.mounts import Fence
 from bot.runner.agents.known_secrets import gather_secrets
-from bot.runner.agents.launch import BubblewrapFailed, CannotStart, LaunchJob
+from bot.runner.agents.launch import BubblewrapFailed, CannotStart, LaunchSpec
 from bot.runner.agents.profile_keys import RepositorySteps, SharedPaths
 from bot.runner.agents.profiles import AgentLaunchProfile, _resolve_reviewer, load_profile
 from bot.runner.agents.progress import ProgramProgress
 from bot.runner.agents.supervise import find_reason_to_stop
-from bot.runner.attempt.reviewing.job import hand_to_reviewer
+from bot.runner.attempt.reviewing.review_run import hand_to_reviewer
 from bot.toolchains.project_command import ProjectCommand, place_in_root
 
 PROFILE = AgentLaunchProfile("coder", ("agent",))
@@ -27,7 +27,7 @@ WITH_SECRET = (ProjectCommand(("make",), variables=(("A_KEY", SECRET),)),)
 def build_job(environment=None, **profile):
     folders = map(Path, ("/srv/api", "/srv/clone", "/srv/own", "/srv/log"))
     variables = {"ECOS_TOKEN": "of-the-issue-7c41d"}
-    return LaunchJob(replace(PROFILE, **profile), "acme/api", *folders, environment or {}, variables)
+    return LaunchSpec(replace(PROFILE, **profile), "acme/api", *folders, environment or {}, variables)
 
 
 @pytest.mark.parametrize("is_agent", [True, False])

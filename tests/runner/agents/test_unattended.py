@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.runner.agents.launch import CannotStart, LaunchJob
+from bot.runner.agents.launch import CannotStart, LaunchSpec
 from bot.runner.agents.profiles import load_profile
 from bot.runner.folder import Folder
 from bot.runner.parts import RunnerParts
@@ -20,7 +20,7 @@ def build_job(folder, settings, shell=None, name="kilo"):
     file = folder / "profiles.yml"
     file.write_text(json.dumps({name: settings}), "utf-8")
     folders = map(Path, ("/srv/api", "/srv/clone", "/srv/own", "/srv/log"))
-    return LaunchJob(load_profile(name, file, {}), "acme/api", *folders, shell or {})
+    return LaunchSpec(load_profile(name, file, {}), "acme/api", *folders, shell or {})
 
 
 def list_rules(job, variable):

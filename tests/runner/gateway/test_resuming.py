@@ -12,7 +12,7 @@ import pytest
 
 from bot.record.readings import ANSWER_FILE, ReadingInput
 from bot.runner.agents.activity import ActivityTracker
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.progress import ProgramProgress
 from bot.runner.agents.supervise import ProgramEnding
 from bot.runner.gateway import resuming, watch
@@ -63,7 +63,7 @@ def finish(dollars: float) -> str:
     return emit({"type": "result", "total_cost_usd": dollars, "result": "Done."})
 
 
-def build_job(folder: Path, gateway: FakeGateway, first: str, later: str = finish(0.25), **profile: Any) -> LaunchJob:
+def build_job(folder: Path, gateway: FakeGateway, first: str, later: str = finish(0.25), **profile: Any) -> LaunchSpec:
     """Return the job of an agent that runs the code ``first`` at its first start, and ``later`` at the others."""
     script = (
         "import os, sys, time\nis_first = not os.path.exists('../prompts')\n"
@@ -78,12 +78,12 @@ def build_job(folder: Path, gateway: FakeGateway, first: str, later: str = finis
     return build_agent_job(folder, command=command, environment=variables, **{"output": "claude", **profile})
 
 
-def read_prompts(job: LaunchJob) -> list[str]:
+def read_prompts(job: LaunchSpec) -> list[str]:
     return (job.workspace.parent / "prompts").read_text("utf-8").split("|")[:-1]
 
 
 async def run_with_outage(
-    job: LaunchJob, gateway: FakeGateway, is_over: Callable[[], object] = lambda: True
+    job: LaunchSpec, gateway: FakeGateway, is_over: Callable[[], object] = lambda: True
 ) -> tuple[ProgramEnding, ProgramProgress, list[str]]:
     """Run the agent while the gateway is down. It comes back once ecos shows the outage, and ``is_over``."""
     gateway.status = 503

@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 
 import pytest
 
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.local_files import FileContent, LocalFile, LocalFiles, UnplacedFile
@@ -41,7 +41,7 @@ async def prepare(checkout, folder, local_files=LocalFiles()):
         return {"build": b""}
 
     profile = AgentLaunchProfile("coder", variables=("DB_PASSWORD",))
-    job = LaunchJob(profile, "acme/api", folder, folder, folder, folder / "log", {"DB_PASSWORD": "plum-orchard"})
+    job = LaunchSpec(profile, "acme/api", folder, folder, folder, folder / "log", {"DB_PASSWORD": "plum-orchard"})
     surroundings = Surroundings(ProjectFiles(), (), (), GitDependencies("github.com"))
     return await prepare_checkout(checkout, job, surroundings, local_files, provide_builds)
 

@@ -12,10 +12,10 @@ from bot.runner.publishing.description import (
     render_pull_description,
     renew_description,
 )
-from bot.runner_api.runs import JointBranchTarget, RunnerJob
+from bot.runner_api.runs import AttemptSpec, JointBranchTarget
 from bot.text.markdown.reader import MAX_SOURCE_CHARS
 
-JOB = RunnerJob(item="acme/api#1", repository="acme/api", number=1, title="Totals", url="", language="en", attempt=1)
+JOB = AttemptSpec(item="acme/api#1", repository="acme/api", number=1, title="Totals", url="", language="en", attempt=1)
 OBJECTING = CommitProof(review=ModelReview("judge", findings=(ReviewObjection("No cake."),), had_round=True))
 FIRST = Report(profile="a", summary="DECISION: Leeks.\n\nOnly soup.", commit="a" * 40, proof=OBJECTING, tests=["old"])
 MENDED = Report(

@@ -9,9 +9,9 @@ from bot.record.proof import CommitProof, UnpublishedChange, UnpublishedReason
 from bot.runner.folder import Folder
 from bot.runner.publishing.description import Report, render_report_marker
 from bot.runner.publishing.saved_reports import SavedReport, locate_report, read_report, save_report
-from bot.runner_api.runs import RunnerJob
+from bot.runner_api.runs import AttemptSpec
 
-JOB = RunnerJob(
+JOB = AttemptSpec(
     item="acme/api#1", repository="acme/api", number=1, title="", url="", language="en", attempt=2, repair_number=1
 )
 RELEASED_REPORT = {"profile": "claude", "summary": "Rounded.", "tests": ["make"], "broke_off": True}

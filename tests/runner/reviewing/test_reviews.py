@@ -336,7 +336,7 @@ async def test_work_that_has_resolved_a_conflict_keeps_the_branch_during_its_rev
 
         attempt, running = await work.start_until_it_hangs()
 
-        [lock] = machine.parts.folder.root.rglob(f"{attempt.job.joint.branch.rpartition('/')[2]}.lock")
+        [lock] = machine.parts.folder.root.rglob(f"{attempt.spec.joint.branch.rpartition('/')[2]}.lock")
         with pytest.raises(BlockingIOError):
             FileLock(lock)
         hangs.unlink()

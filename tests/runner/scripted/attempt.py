@@ -12,7 +12,7 @@ from bot.record.proof import BrokenFile, FileCheck, FileFault, ModelReview, Revi
 from bot.runner.agents import supervise
 from bot.runner.attempt import judge, work_tests
 from bot.runner.attempt.executor import AttemptExecutor
-from bot.runner.attempt.reviewing.job import ReviewJob
+from bot.runner.attempt.reviewing.review_run import ReviewRun
 from bot.runner.blame import failure_judge
 from bot.runner.git.changes import CheckedChanges
 from bot.runner.git.check import PathProblem, PublishRules
@@ -21,11 +21,11 @@ from bot.runner.git.record import WorkspaceRecord
 from bot.runner.git.workspace import Workspace
 from bot.runner.github.pulls import PullRequest
 from bot.runner_api.reviews import BeginReview, ReportReview, ReviewAllowance
-from bot.runner_api.runs import Beat, BeatResult, End, EndResult, RunnerJob
+from bot.runner_api.runs import AttemptSpec, Beat, BeatResult, End, EndResult
 from tests.runner.scripted.repository import REMOTE, returning
 
 ITEM = "acme/api#1"
-JOB = RunnerJob(
+JOB = AttemptSpec(
     item=ITEM,
     repository="acme/api",
     number=1,
@@ -137,7 +137,7 @@ class ScriptedAttempt:
         monkeypatch.setattr(supervise, "run_agent", self.run_agent)
         monkeypatch.setattr(supervise, "end_leftover_processes", returning(None))
         monkeypatch.setattr(failure_judge, "run_probe", returning(None))
-        monkeypatch.setattr(ReviewJob, "run", self.review)
+        monkeypatch.setattr(ReviewRun, "run", self.review)
         monkeypatch.setattr(judge, "open_or_update_pull", returning(PullRequest(2, "open")))
         monkeypatch.setattr(work_tests, "read_uncovered_folders", self.read_uncovered_folders)
         monkeypatch.setattr(work_tests, "check_work_files", self.check_work_files)

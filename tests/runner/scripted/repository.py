@@ -126,7 +126,7 @@ class ScriptedRepository:
             list_copies=list,
             find_unreadable_dependency=lambda _: "",
             describe_for_agent=list,
-            add_to_job=lambda job: job,
+            add_to_launch_spec=lambda job: job,
         )
 
     async def run_in_checkout(self, tester, target, surroundings, commands, settled, *, is_alone):

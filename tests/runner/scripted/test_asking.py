@@ -8,13 +8,13 @@ import pytest
 
 from bot.record.draft import CrewFault
 from bot.record.readings import ReadingResult
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.profiles import AgentLaunchProfile
-from bot.runner.attempt.reviewing import job as job_module
+from bot.runner.attempt.reviewing import review_run
 from bot.runner.attempt.reviewing.agent_files import is_agent_file
 from bot.runner.attempt.reviewing.booking import NotReviewed
 from bot.runner.attempt.reviewing.change import ReviewedChange
-from bot.runner.attempt.reviewing.job import ReviewJob
+from bot.runner.attempt.reviewing.review_run import ReviewRun
 from bot.runner.attempt.work_tests import PassedWork
 from bot.runner.testing.commit_tests import CommitTester
 from tests.runner.scripted.attempt import JOB
@@ -32,18 +32,18 @@ class ScriptedReviewer:
         self.jobs = []
         self.prompts = []
         author = AgentLaunchProfile("coder", environment={"MODEL_KEY": TOKEN})
-        job = LaunchJob(author, "acme/api", folder, folder, folder, folder / "log", {}, {"ECOS_TOKEN": "of-the-issue"})
+        job = LaunchSpec(author, "acme/api", folder, folder, folder, folder / "log", {}, {"ECOS_TOKEN": "of-the-issue"})
         monkeypatch.setattr(CommitTester, "check_out", lambda *_: nullcontext((None, job)))
-        monkeypatch.setattr(job_module, "read_change", returning(ReviewedChange("work", "base", f"+key = {TOKEN}")))
-        monkeypatch.setattr(job_module, "copy_without_message", returning("copy"))
-        monkeypatch.setattr(job_module, "reset_agent_files", returning(["web/CLAUDE.md"]))
-        monkeypatch.setattr(job_module, "count_lines", returning({"a.py": 3}))
+        monkeypatch.setattr(review_run, "read_change", returning(ReviewedChange("work", "base", f"+key = {TOKEN}")))
+        monkeypatch.setattr(review_run, "copy_without_message", returning("copy"))
+        monkeypatch.setattr(review_run, "reset_agent_files", returning(["web/CLAUDE.md"]))
+        monkeypatch.setattr(review_run, "count_lines", returning({"a.py": 3}))
 
     async def review(self, *results):
         self.results = [*results]
-        job = ReviewJob(
+        job = ReviewRun(
             parts=self.attempt.repository.parts,
-            job=JOB,
+            spec=JOB,
             reviewer=AgentLaunchProfile("judge"),
             workspace=self.attempt.workspace,
             commit="work",
@@ -59,7 +59,7 @@ class ScriptedReviewer:
         return self.results.pop(0)
 
 
-RUN_REVIEW = ReviewJob.run
+RUN_REVIEW = ReviewRun.run
 """The real method, which the fixture ``attempt`` replaces."""
 
 
@@ -78,7 +78,7 @@ async def test_reviewer_gets_no_token_no_secret_and_not_the_authors_instructions
 
     (job,), (prompt,) = reviewer.jobs, reviewer.prompts
     assert (job.profile.name, job.variables) == ("judge", {})
-    assert (tmp_path / job_module.DIFF_FILE).read_text("utf-8") == "+key = ***"
+    assert (tmp_path / review_run.DIFF_FILE).read_text("utf-8") == "+key = ***"
     assert TOKEN not in prompt
     assert "web/CLAUDE.md" in prompt
     assert review.findings[0].text == "***"

@@ -9,7 +9,7 @@ from bot.record.draft import CrewFault
 from bot.record.proof import ModelReview, ReviewFailure
 from bot.runner import meter
 from bot.runner.agents.profiles import AgentLaunchProfile
-from bot.runner.attempt.reviewing.job import ReviewJob
+from bot.runner.attempt.reviewing.review_run import ReviewRun
 from bot.runner.folder import SavedAttempt
 from bot.runner.saved_reviews import SavedReviews, WorkBeforeMend
 from bot.runner_api.reviews import BeginReview, ReportReview, ReviewAllowance
@@ -87,7 +87,7 @@ async def test_reviewer_is_stopped_when_the_bot_says_so_and_its_cost_is_reported
         return ModelReview("judge")
 
     monkeypatch.setattr(meter, "REPORT_INTERVAL_SECONDS", 0)
-    monkeypatch.setattr(ReviewJob, "run", review_slowly)
+    monkeypatch.setattr(ReviewRun, "run", review_slowly)
     attempt.answers[ReportReview] = False
 
     assert describe_review(await attempt.run("work")) == "fails"

@@ -7,7 +7,7 @@ from types import SimpleNamespace
 import pytest
 
 from bot.runner.agents import supervise
-from bot.runner.agents.launch import CannotStart, LaunchJob
+from bot.runner.agents.launch import CannotStart, LaunchSpec
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.agents.suite_command import SuiteCommandEnding
@@ -51,7 +51,7 @@ def build_tester(monkeypatch, folder, endings, *, are_proposed=False, link=None)
         accepted = {"acme/api": RepositorySteps(profile.setup, profile.test)}
         profile = AgentLaunchProfile("coder", accepted=accepted, unproven=UnprovenCommands(folder / "unproven"))
         profile.unproven.add("acme/api", (install, *tests))
-    job = LaunchJob(profile, "acme/api", folder, folder, folder, folder / "log", {}, link=link or Link())
+    job = LaunchSpec(profile, "acme/api", folder, folder, folder, folder / "log", {}, link=link or Link())
     monkeypatch.setattr(supervise, "run_commands", run_commands)
     monkeypatch.setattr(command_runs, "run_test_command", run_test_command)
     monkeypatch.setattr(commit_tests, "take_run_lock", lambda *_, **__: nullcontext())

@@ -6,7 +6,7 @@ from copy import replace
 import pytest
 
 from bot.cli.checkup.profiles import check_variables
-from bot.runner.agents.launch import CannotStart, LaunchJob
+from bot.runner.agents.launch import CannotStart, LaunchSpec
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import build_plain_profile, load_profile, load_profiles
 from bot.runner.agents.supervise import run_commands
@@ -31,7 +31,7 @@ def build_job(home, name, settings, shell, files=None):
         (home / path).write_text(text, "utf-8")
     profile = load_profile(name, home / ".config/ecos/profiles.yml", {})
     folders = (home / folder for folder in ("work", "clone", "own", "log"))
-    return LaunchJob(profile, "acme/api", *folders, {"HOME": str(home), **shell})
+    return LaunchSpec(profile, "acme/api", *folders, {"HOME": str(home), **shell})
 
 
 def list_holders(job, name):

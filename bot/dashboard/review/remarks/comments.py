@@ -13,7 +13,7 @@ from bot.dashboard.page import BotParts
 from bot.dashboard.review.remarks.rows import RemarkRow
 from bot.dashboard.review.remarks.unsent import Line, Remark
 from bot.dashboard.starting.buttons import act_as_operator
-from bot.dashboard.threads import SharedJobs
+from bot.dashboard.threads import SharedTasks
 from bot.features.agents.tools.answering import MAX_ANSWER_LENGTH
 from bot.github.feedback import FeedbackReader, LineComment
 from bot.github.files.patch_lines import MAX_CODE_LENGTH, list_patch_lines
@@ -47,7 +47,7 @@ class CommentFetcher:
     def __init__(self, parts: BotParts) -> None:
         self._parts = parts
         self._cache = BoundedCache[IssueId, PullComments](MAX_CACHED_CHARS, PullComments.count_chars)
-        self._jobs = SharedJobs[None](max_concurrent=4)
+        self._shared_tasks = SharedTasks[None](max_concurrent=4)
 
     def get_comments(self, pull: IssueId) -> PullComments:
         return self._cache.get(pull) or PullComments()
@@ -57,7 +57,7 @@ class CommentFetcher:
         state = self._parts.state
         version = state.items.get(pull), state.head_commits.get(pull), self._parts.now() // CACHE_MS
         if self.get_comments(pull).version != version:
-            await self._jobs.run(pull, partial(self._fetch_comments, pull, version))
+            await self._shared_tasks.run(pull, partial(self._fetch_comments, pull, version))
 
     async def _fetch_comments(self, pull: IssueId, version: object) -> None:
         state = self._parts.state

@@ -39,7 +39,7 @@ from bot.orchestrator.runtime.freshness import can_repo_change
 from bot.orchestrator.runtime.limits import PollingSettings
 from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
-from bot.orchestrator.sync.repository_import import ImportJob, RepositoryImport
+from bot.orchestrator.sync.repository_import import ImportTask, RepositoryImport
 from bot.orchestrator.sync.survey import has_same_listed_fields
 from bot.record.inbound import RepositorySnapshot
 from bot.record.payload import WebhookDeliveriesReconciled
@@ -365,7 +365,7 @@ class Poller(FeatureWorker):
                 await served.wake.wait()
             elif context.now < due_at:
                 await served.wake.wait(due_at)
-            elif await self._try_job(repo, partial(self._poll_in_turn, repo, served)):
+            elif await self._try_task(repo, partial(self._poll_in_turn, repo, served)):
                 failures = 0
                 if context.contact.poll_failures.pop(repo, None):
                     context.freshness.notify_listeners()
@@ -404,14 +404,14 @@ class Poller(FeatureWorker):
             else:
                 self._running_poll_count -= 1
 
-    async def _try_job(self, repo: RepoId, job: ImportJob) -> bool:
-        """Run ``job`` for ``repo``, record a failure, and return whether it succeeded.
+    async def _try_task(self, repo: RepoId, task: ImportTask) -> bool:
+        """Run ``task`` for ``repo``, record a failure, and return whether it succeeded.
 
         After a failure, the list of repositories shows whether GitHub or only this repository is affected.
         """
         context = self._context
         try:
-            await job()
+            await task()
         except Outage as outage:
             if self._may_send_requests():
                 context.contact.poll_failures[repo] = str(outage)
@@ -447,7 +447,7 @@ class Poller(FeatureWorker):
                 continue
             if get_sort_key(repo)[0] + interval <= context.now + gap:
                 self._repositories[repo].compared[comparison_name] = context.now
-                await self._try_job(repo, partial(compare, repo))
+                await self._try_task(repo, partial(compare, repo))
 
     def _activate_written_repository(self, write: Call) -> None:
         """Count a repository as changed now, if ecos has just filed, closed or merged an item there with ``write``.
@@ -511,8 +511,8 @@ class Poller(FeatureWorker):
                 continue
             polls = {repo: served.poll for repo, served in self._repositories.items() if self._can_poll(repo)}
             if target := ci_poll.pick_next_commit(context.state, polls, self._pace, context.now):
-                job = partial(ci_poll.poll_commit, self._make_import(target.repo), polls[target.repo], target)
-                await self._try_job(target.repo, job)
+                task = partial(ci_poll.poll_commit, self._make_import(target.repo), polls[target.repo], target)
+                await self._try_task(target.repo, task)
 
     async def _compare_relations(self, repo: RepoId) -> None:
         await comparing.compare_relations(self._make_import(repo), self._repositories[repo].pages)
@@ -571,9 +571,9 @@ class Poller(FeatureWorker):
     async def yield_to_other_work(self) -> None:
         """Return at once, since what a poll finds is as urgent as a webhook."""
 
-    async def run_import_jobs(self, *jobs: ImportJob) -> None:
-        for job in jobs:
-            await job()
+    async def run_import_tasks(self, *tasks: ImportTask) -> None:
+        for task in tasks:
+            await task()
 
     async def prefetch_named_repositories(self, home: RepositorySnapshot, texts: Iterable[str]) -> None:
         """Do nothing, since the survey has found all repositories that ``texts`` may name."""

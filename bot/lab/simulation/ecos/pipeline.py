@@ -18,7 +18,7 @@ from bot.cluster.group.roster import GROUP_ENTRY_KEY, MemberRoster
 from bot.cluster.raft.engine import MemberBootstrap
 from bot.cluster.raft.journal import to_node_id, to_replica_id
 from bot.crews.matching import match_by_similar_words
-from bot.crews.port import Finished, Job, Step
+from bot.crews.port import CrewRequest, Finished, Step
 from bot.github.pacer import Pacer
 from bot.github.port import Call, Outcome
 from bot.lab.sandbox.wire import Webhook
@@ -61,22 +61,22 @@ class Crew:
     ``started`` is called with each job.
     """
 
-    def __init__(self, dice: Dice, started: Callable[[Job], None]) -> None:
+    def __init__(self, dice: Dice, started: Callable[[CrewRequest], None]) -> None:
         self._dice = dice
         self._started = started
 
-    async def run(self, job: Job, stepped: Callable[[Step], None]) -> Finished:
-        self._started(job)
+    async def run(self, request: CrewRequest, stepped: Callable[[Step], None]) -> Finished:
+        self._started(request)
         if self._dice.chance(_LOST):
             await asyncio.Event().wait()
-        done = {step.name for step in job.done}
+        done = {step.name for step in request.done}
         agents = [one for one in _AGENTS if one not in done]
         for name in agents if self._dice.chance(_STEPWISE) else ():
-            await job.book(_SPENT)
+            await request.book(_SPENT)
             await self._work()
             stepped(Step(name, f"{name} has looked at it.", _SPENT))
         await self._work()
-        return Finished(match_by_similar_words(job.brief), DraftAuthorKind.TEMPLATE)
+        return Finished(match_by_similar_words(request.brief), DraftAuthorKind.TEMPLATE)
 
     async def close(self) -> None:
         """There is nothing to close."""
@@ -261,9 +261,9 @@ class Pipeline(EngineProcess):
         if outcome == NOT_ADMITTED.outcome:
             raise Violated("P1", f"{self.name} answers 204 to {event} of a listed owner")
 
-    def _started(self, job: Job) -> None:
+    def _started(self, request: CrewRequest) -> None:
         if not self.ended:
-            self._shared.watch.started(self.name, self.leads, job, self.state.applied_index)
+            self._shared.watch.started(self.name, self.leads, request, self.state.applied_index)
 
     def _done(self, task: asyncio.Task[None]) -> None:
         """An error ends the process if a fault explains it. Any other one fails the run."""

@@ -4,7 +4,7 @@ from dataclasses import dataclass, field
 
 from bot.basics.vocabulary import DeliveryId, DraftId, Index, Term
 from bot.consensus.quorum import NodeId
-from bot.crews.port import Job
+from bot.crews.port import CrewRequest
 from bot.github.port import Call
 
 
@@ -35,6 +35,6 @@ class Watch:
             what = f"{call.method} {call.path}"
             self.late.append(f"{name} writes {what} in term {term}, while {reigning} reigns")
 
-    def started(self, name: NodeId, term: Term | None, job: Job, at: Index) -> None:
-        taken = frozenset(step.name for step in job.done)
-        self.crews.append(StartedCrew(name, term, job.draft, taken, at))
+    def started(self, name: NodeId, term: Term | None, request: CrewRequest, at: Index) -> None:
+        taken = frozenset(step.name for step in request.done)
+        self.crews.append(StartedCrew(name, term, request.draft, taken, at))

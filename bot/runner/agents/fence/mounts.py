@@ -29,7 +29,7 @@ class FenceRequest:
     """The operator's variables, of which some move folders."""
     search_path: tuple[str, ...] = ()
     read: tuple[str, ...] = ()
-    """The job's own paths, and those that the operator has listed. They are shown with all that is in them."""
+    """The launch's own paths, and those that the operator has listed. They are shown with all that is in them."""
     write: tuple[str, ...] = ()
     agent_read: tuple[str, ...] = ()
     """The agent's settings. A ``*`` stands for any name."""

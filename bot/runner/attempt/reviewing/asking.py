@@ -8,7 +8,7 @@ from bot.crews.strict_json import MalformedJson
 from bot.record.draft import CrewFault
 from bot.record.proof import ModelReview, ReviewFailure, clean_record
 from bot.record.readings import ANSWER_FILE, ReadingInput
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.log import add_to_log
 from bot.runner.attempt.reviewing.answer import (
     LineCounts,
@@ -33,7 +33,7 @@ def name_answer_file() -> str:
 
 async def ask_until_valid(
     agent: ReadingAgent,
-    launch_job: LaunchJob,
+    launch_spec: LaunchSpec,
     *,
     task: str,
     answer_file: str,
@@ -47,17 +47,17 @@ async def ask_until_valid(
     prompt = task
     review = None
     for number in range(MAX_ANSWERS):
-        job_input = ReadingInput(number, launch_job.secrets.mask(prompt))
-        result = await agent.ask(launch_job, job_input, answer_file)
+        job_input = ReadingInput(number, launch_spec.secrets.mask(prompt))
+        result = await agent.ask(launch_spec, job_input, answer_file)
         if result.fault:
             mistake = NotReviewed(result.fault, result.detail)
         else:
             try:
-                written = read_review_answer(result.answer, criteria, launch_job.profile.name)
+                written = read_review_answer(result.answer, criteria, launch_spec.profile.name)
             except MalformedJson as error:
                 mistake = NotReviewed(CrewFault.INVALID_ANSWER, str(error))
             else:
-                written = clean_record(written, partial(_clean_words, launch_job))
+                written = clean_record(written, partial(_clean_words, launch_spec))
                 line_counts = await count_lines(list_named_paths(written))
                 review = verify_places(written, line_counts)
                 if not (unproven := list_unproven_criteria(written, line_counts)):
@@ -66,14 +66,14 @@ async def ask_until_valid(
                 mistake = NotReviewed(CrewFault.INVALID_ANSWER, detail)
         if mistake.failure is not ReviewFailure.BAD_ANSWER:
             break
-        add_to_log(launch_job.log, launch_job.secrets.mask(f"--- its answer is not valid: {mistake}"))
+        add_to_log(launch_spec.log, launch_spec.secrets.mask(f"--- its answer is not valid: {mistake}"))
         prompt = render_correction_prompt(task, result.answer, str(mistake))
     if review is None:
         raise mistake
     return review
 
 
-def _clean_words(job: LaunchJob, words: str) -> str:
+def _clean_words(launch_spec: LaunchSpec, words: str) -> str:
     """Return a reviewer's ``words`` without secrets, and with paths from its checkout."""
-    masked = job.secrets.mask(strip_invisible_characters(words))
-    return masked.replace(str(job.workspace), ".").replace(job.workspace.as_posix(), ".")
+    masked = launch_spec.secrets.mask(strip_invisible_characters(words))
+    return masked.replace(str(launch_spec.workspace), ".").replace(launch_spec.workspace.as_posix(), ".")

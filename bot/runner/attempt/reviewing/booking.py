@@ -60,7 +60,7 @@ class BookedReview:
         claim = self._claim
         request = BeginReview(
             profile=self._parts.profile.name,
-            token=claim.job.token,
+            token=claim.spec.token,
             name=self._name,
             reviewer=self._reviewer.name,
             limits=msgspec.convert({**self._reviewer.limits}, ProfileLimits),
@@ -80,7 +80,7 @@ class BookedReview:
         """Tell the bot what the review has used, and return whether it may go on."""
         report = ReportReview(
             profile=self._parts.profile.name,
-            token=self._claim.job.token,
+            token=self._claim.spec.token,
             name=self._name,
             seconds=self.agent.seconds_used,
             dollars=self.agent.dollars_to_charge,

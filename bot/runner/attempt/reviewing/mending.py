@@ -98,20 +98,20 @@ class MendingChance:
         self._parts = parts
         self._claim = claim
         self._tester = tester
-        self._job = claim.job
-        self._files = parts.folder.get_issue_files(claim.job.item)
-        self._summary = parts.get_agent_summary(claim.job)
+        self._spec = claim.spec
+        self._files = parts.folder.get_issue_files(claim.spec.item)
+        self._summary = parts.get_agent_summary(claim.spec)
         self._before_tested_mend: tuple[WorkBeforeMend, SavedReviews | None] | None = None
 
     async def find_due_complaints(self, review: ModelReview | None, files: FileCheck | None) -> Complaints | None:
         """Return the complaints for which the author has its chance left, with time and money."""
         saved = self._files.read_saved_attempt()
         is_review_due = review and saved.reviews and not saved.reviews.answered and has_objections(review)
-        are_files_due = files and saved.answer_on_files is None and has_new_faults(files, get_earlier_check(self._job))
+        are_files_due = files and saved.answer_on_files is None and has_new_faults(files, get_earlier_check(self._spec))
         if not (is_review_due or are_files_due):
             return None
         # A mend could need another approval, and a script would only do the same again.
-        if self._job.approved_workflows or self._parts.profile.script:
+        if self._spec.approved_workflows or self._parts.profile.script:
             return None
         await self._claim.ensure_still_valid()  # Its answer says what the review has left.
         if not self._claim.may_run_agent_again:
@@ -129,23 +129,23 @@ class MendingChance:
     ) -> None:
         """Let the author answer. Afterwards the workspace has a checked mend, or the work from before."""
         self.count += 1
-        before = WorkBeforeMend(workspace.copy_record(), self._summary.read_report(self._job.repair_number).to_text())
+        before = WorkBeforeMend(workspace.copy_record(), self._summary.read_report(self._spec.repair_number).to_text())
         self._files.update_attempt(before_mend=before)
         self._save_answer(complaints, "")
         task = "answers the review" if complaints.review else "mends the files that it has broken"
         add_to_log(self._files.log, f"=== the author {task}")
         try:
             ending = await self._run_author(workspace, surroundings, context, complaints)
-            await record_summary(self._parts, self._job, workspace)
+            await record_summary(self._parts, self._spec, workspace)
             problem = await self._check_mend(workspace, before) if ending.kind == "exited" else ending.detail
         except (launch.CannotStart, ContentRefused, Outage) as error:
             problem = str(error)
         finally:
             if self._claim.was_given_back:
                 self._mark_work_unfinished()
-        report = self._summary.read_report(self._job.repair_number)
+        report = self._summary.read_report(self._spec.repair_number)
         objection, summary = split_off_objection(report.summary)
-        objection = sanitize_text(self._parts, self._job, workspace, objection)
+        objection = sanitize_text(self._parts, self._spec, workspace, objection)
         self._save_answer(complaints, objection[:MAX_OBJECTION_CHARS])
         if problem:
             await self.take_back(workspace, problem)
@@ -181,7 +181,7 @@ class MendingChance:
         note = f"=== the work stays as it was before the round: {reason}"
         if workspace.commit != before.record.commit:
             note += f". The mend is the unpublished commit {workspace.commit}"
-        add_to_log(self._files.log, self._parts.gather_secrets(self._job).mask(note))
+        add_to_log(self._files.log, self._parts.gather_secrets(self._spec).mask(note))
         await workspace.return_to(before.record)
         self._replace_summary(before.summary)
         self._files.update_attempt(before_mend=None)
@@ -195,36 +195,36 @@ class MendingChance:
     async def _run_author(
         self, workspace: Workspace, surroundings: Surroundings, context: ContextReport, complaints: Complaints
     ) -> supervise.ProgramEnding:
-        summary = self._summary.read_report(self._job.repair_number).summary
-        self._summary.begin(self._job.repair_number, continues_work=True)
+        summary = self._summary.read_report(self._spec.repair_number).summary
+        self._summary.begin(self._spec.repair_number, continues_work=True)
         set_up = await self._tester.set_up_workspace(workspace, surroundings)
         prompt = self._parts.build_prompt(
-            self._job,
+            self._spec,
             context,
             workspace.base,
             siblings=surroundings.describe_for_agent(),
             set_up_failure=set_up.failure,
         )
         prompt += complaints.render_task() + _SUMMARY_TEMPLATE.format(summary=format_block_quote(summary))
-        job = self._claim.begin_mending(set_up.job)
+        launch_spec = self._claim.begin_mending(set_up.launch_spec)
         try:
-            ending = await run_agent_through_outages(job, prompt, self._claim.progress)
-            Refusals(self._parts, self._job).record(workspace, ending.refused_calls)
-            await self._waive_cost_of_outage(job, ending)
+            ending = await run_agent_through_outages(launch_spec, prompt, self._claim.progress)
+            Refusals(self._parts, self._spec).record(workspace, ending.refused_calls)
+            await self._waive_cost_of_outage(launch_spec, ending)
         finally:
             self._claim.end_mending()
         await self._claim.ensure_still_valid()
         return ending
 
-    async def _waive_cost_of_outage(self, job: launch.LaunchJob, ending: supervise.ProgramEnding) -> None:
+    async def _waive_cost_of_outage(self, launch_spec: launch.LaunchSpec, ending: supervise.ProgramEnding) -> None:
         """Keep an author that has not reached its model from being charged the rest of the issue's money."""
         progress = self._claim.progress
-        if progress.dollars is not None or job.dollars is None or ending.kind in ("limit", "looped"):
+        if progress.dollars is not None or launch_spec.dollars is None or ending.kind in ("limit", "looped"):
             return
         if progress.most_seconds is not None:
-            job = replace(job, minutes=(progress.most_seconds - progress.alive) / 60)
+            launch_spec = replace(launch_spec, minutes=(progress.most_seconds - progress.alive) / 60)
         git = self._parts.workspaces.git
-        if await does_probe_fail_alike(job, ending, git, self._claim.probe_progress):
+        if await does_probe_fail_alike(launch_spec, ending, git, self._claim.probe_progress):
             progress.dollars = 0
 
     async def _check_mend(self, workspace: Workspace, before: WorkBeforeMend) -> str:
@@ -250,7 +250,7 @@ class MendingChance:
             self._files.update_attempt(reviews=reviews)
 
     def _replace_summary(self, text: str) -> None:
-        self._summary.begin(self._job.repair_number)
+        self._summary.begin(self._spec.repair_number)
         self._summary.save_message(text)
 
 

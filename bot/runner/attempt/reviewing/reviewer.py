@@ -12,8 +12,8 @@ from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.attempt.reviewing.booking import BookedReview, NotReviewed
 from bot.runner.attempt.reviewing.carrying import carry_review_over
 from bot.runner.attempt.reviewing.change import get_start
-from bot.runner.attempt.reviewing.job import ReviewJob, hand_to_reviewer
 from bot.runner.attempt.reviewing.prompt import list_complaints
+from bot.runner.attempt.reviewing.review_run import ReviewRun, hand_to_reviewer
 from bot.runner.attempt.work_tests import PassedWork
 from bot.runner.blame.probe import prepare_probe
 from bot.runner.git.changes import CheckedChanges
@@ -34,17 +34,17 @@ class WorkReviewer:
         self._parts = parts
         self._claim = claim
         self._branch_lock = branch_lock
-        self._job = claim.job
-        self._files = parts.folder.get_issue_files(claim.job.item)
+        self._spec = claim.spec
+        self._files = parts.folder.get_issue_files(claim.spec.item)
         self._review_count = 0
 
     async def end_leftover_processes(self, workspace: Workspace) -> None:
         """End a reviewer that a killed runner has left."""
         profile = self._parts.profile.reviewer_profile or self._parts.profile
-        job = hand_to_reviewer(self._parts.build_launch_job(self._job, workspace), profile)
+        launch_spec = hand_to_reviewer(self._parts.build_launch_spec(self._spec, workspace), profile)
         with suppress(launch.CannotStart):
-            await supervise.end_leftover_processes(job)
-            await supervise.end_leftover_processes(prepare_probe(job))
+            await supervise.end_leftover_processes(launch_spec)
+            await supervise.end_leftover_processes(prepare_probe(launch_spec))
 
     async def review_commit(
         self, workspace: Workspace, changes: CheckedChanges, context: ContextReport, *, commit: str, passed: PassedWork
@@ -59,7 +59,7 @@ class WorkReviewer:
         git = self._parts.workspaces.get_clone(workspace.remote).git
         tree = (await git("rev-parse", changes.tree)).strip()
         saved = self._read_reviews()
-        start = get_start(workspace, is_joint=bool(self._job.joint))
+        start = get_start(workspace, is_joint=bool(self._spec.joint))
         with suppress(Outage):  # Git may have removed the reviewed files since.
             if changes.edited and (carried := await carry_review_over(git, saved, start=start, tree=tree)):
                 saved = replace(saved, newest=carried, tree=tree, start=start)
@@ -68,9 +68,9 @@ class WorkReviewer:
         if saved.tree != tree or saved.is_objection_unread:
             if not changes.edited:  # No agent wrote a clean merge of the base.
                 return None
-            job = ReviewJob(
+            review_run = ReviewRun(
                 parts=self._parts,
-                job=self._job,
+                spec=self._spec,
                 reviewer=reviewer,
                 workspace=workspace,
                 commit=commit,
@@ -79,7 +79,7 @@ class WorkReviewer:
                 first_review=saved.answered,
             )
             await self._branch_lock.release_for_review()
-            await self._review_and_save(job, saved, start=start, tree=tree)
+            await self._review_and_save(review_run, saved, start=start, tree=tree)
         objection = saved.answered.objection if saved.answered else ""
         return saved.newest and replace(
             saved.newest,
@@ -91,21 +91,21 @@ class WorkReviewer:
 
     def _read_reviews(self) -> SavedReviews:
         saved = self._files.read_saved_attempt().reviews
-        if saved and (saved.turn, saved.text_digest) == (self._job.repair_number, self._job.text_digest):
+        if saved and (saved.turn, saved.text_digest) == (self._spec.repair_number, self._spec.text_digest):
             return saved
-        return SavedReviews(self._job.repair_number, self._job.text_digest)
+        return SavedReviews(self._spec.repair_number, self._spec.text_digest)
 
-    async def _review_and_save(self, job: ReviewJob, saved: SavedReviews, *, start: str, tree: str) -> None:
+    async def _review_and_save(self, review_run: ReviewRun, saved: SavedReviews, *, start: str, tree: str) -> None:
         await self._claim.ensure_still_valid()
         # The work has passed, so an attempt after a stop needs no author for it.
-        self._files.update_attempt(unpushed_turn=self._job.repair_number, failure="", output="")
+        self._files.update_attempt(unpushed_turn=self._spec.repair_number, failure="", output="")
         self._claim.activity = "reviewing"
-        add_to_log(self._files.log, f"=== {job.reviewer.name} reviews {job.commit[:12]}")
-        booked = BookedReview(self._parts, self._claim, job.reviewer)
+        add_to_log(self._files.log, f"=== {review_run.reviewer.name} reviews {review_run.commit[:12]}")
+        booked = BookedReview(self._parts, self._claim, review_run.reviewer)
         # A reviewer without a wrapper can find the workspace.
-        async with job.workspace.discard_test_writes():
+        async with review_run.workspace.discard_test_writes():
             try:
-                review = await self._try_review(booked, job)
+                review = await self._try_review(booked, review_run)
                 # If only an objection was to be read, a failure leaves the first verdict standing.
                 if not (review.failure and saved.tree == tree):
                     saved.newest = review
@@ -118,23 +118,23 @@ class WorkReviewer:
                 saved.dollars = None if spent is None or saved.dollars is None else saved.dollars + spent
                 self._files.update_attempt(reviews=saved)
 
-    async def _try_review(self, booked: BookedReview, job: ReviewJob) -> ModelReview:
+    async def _try_review(self, booked: BookedReview, review_run: ReviewRun) -> ModelReview:
         """Return the review, or why there is none."""
         self._review_count += 1
         if self._review_count > MAX_REVIEWS:
-            return self._report_failure(job, ReviewFailure.LIMIT, "its branch moves after each review")
+            return self._report_failure(review_run, ReviewFailure.LIMIT, "its branch moves after each review")
         try:
-            review = await booked.run(job.run)
+            review = await booked.run(review_run.run)
         except NotReviewed as error:
-            return self._report_failure(job, error.failure, str(error))
+            return self._report_failure(review_run, error.failure, str(error))
         except (BuildFailed, Misconfigured, Outage, UserMistake, OSError) as error:
-            return self._report_failure(job, ReviewFailure.FAILED, str(error))
+            return self._report_failure(review_run, ReviewFailure.FAILED, str(error))
         complaints = "\n".join(list_complaints(review)) or "none"
         add_to_log(self._files.log, f"--- the reviewer's complaints:\n{complaints}")
         return review
 
-    def _report_failure(self, job: ReviewJob, failure: ReviewFailure, reason: str) -> ModelReview:
-        detail = f"{job.reviewer.name} has not reviewed {self._job.item}: {reason}"
-        add_to_log(self._files.log, self._parts.gather_secrets(self._job).mask(detail))
+    def _report_failure(self, review_run: ReviewRun, failure: ReviewFailure, reason: str) -> ModelReview:
+        detail = f"{review_run.reviewer.name} has not reviewed {self._spec.item}: {reason}"
+        add_to_log(self._files.log, self._parts.gather_secrets(self._spec).mask(detail))
         self._claim.report_event(RunnerEvent(event="notice", detail=detail))
-        return ModelReview(job.reviewer.name, failure)
+        return ModelReview(review_run.reviewer.name, failure)

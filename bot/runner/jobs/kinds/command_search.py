@@ -8,7 +8,7 @@ from bot.basics.errors import EcosError, UserMistake
 from bot.record.draft import CrewFault
 from bot.record.readings import ReadingInput
 from bot.runner.agents.command_lines import format_command_lines
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.log import add_to_log
 from bot.runner.attempt.reviewing.asking import MAX_ANSWERS
 from bot.runner.attempt.reviewing.prompt import render_correction_prompt
@@ -84,18 +84,23 @@ async def _ask_in_checkout(
         timeout_minutes=profile.timeout / 60,
         current_commands=current,
     )
-    async with tester.check_out(CheckoutTarget("find", base.branch, base.commit, base), surroundings) as (_, job):
-        rules = AnswerRules(set(listing.split("\0")), str(job.workspace), job.secrets)
+    async with tester.check_out(CheckoutTarget("find", base.branch, base.commit, base), surroundings) as (
+        _,
+        launch_spec,
+    ):
+        rules = AnswerRules(set(listing.split("\0")), str(launch_spec.workspace), launch_spec.secrets)
         # A missing program of the current commands must not keep the agent from starting.
-        agent_job = replace(job, profile=profile.without_steps())
-        return await _ask_until_valid(agent, agent_job, render_finder_prompt(situation), rules)
+        agent_spec = replace(launch_spec, profile=profile.without_steps())
+        return await _ask_until_valid(agent, agent_spec, render_finder_prompt(situation), rules)
 
 
-async def _ask_until_valid(agent: ReadingAgent, job: LaunchJob, task: str, rules: AnswerRules) -> FoundCommands:
+async def _ask_until_valid(
+    agent: ReadingAgent, launch_spec: LaunchSpec, task: str, rules: AnswerRules
+) -> FoundCommands:
     """Ask for the commands, and once more if the answer has a mistake."""
     prompt = task
     for number in range(MAX_ANSWERS):
-        result = await agent.ask(job, ReadingInput(number, job.secrets.mask(prompt)))
+        result = await agent.ask(launch_spec, ReadingInput(number, launch_spec.secrets.mask(prompt)))
         mistake = result.detail or "its time or money is used up"
         if result.fault is None:
             try:
@@ -104,8 +109,9 @@ async def _ask_until_valid(agent: ReadingAgent, job: LaunchJob, task: str, rules
                 mistake = str(error)
         if result.fault not in _CORRECTABLE_FAULTS:
             break
-        add_to_log(job.log, f"--- its answer is not valid: {mistake}")
+        add_to_log(launch_spec.log, f"--- its answer is not valid: {mistake}")
         prompt = render_correction_prompt(task, result.answer, mistake)
     raise UserMistake(
-        f"{job.profile.name} gave no commands for {job.repository}: {mistake}. Its output is in {job.log}"
+        f"{launch_spec.profile.name} gave no commands for {launch_spec.repository}: {mistake}. "
+        f"Its output is in {launch_spec.log}"
     )

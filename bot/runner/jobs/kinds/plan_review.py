@@ -41,7 +41,7 @@ class _PlanReviewExecutor:
         self._reviewer_name = reviewer.name
         # Each review has a new folder, since Windows may refuse to delete the last one.
         self._checkouts = PlanCheckouts(parts, job, folder / session.job.lease[:6])
-        self._launch_job = launch.LaunchJob(
+        self._launch_spec = launch.LaunchSpec(
             profile=reviewer,
             repository="",
             workspace=self._checkouts.scratch.workspace,
@@ -65,7 +65,7 @@ class _PlanReviewExecutor:
 
     async def _list_withheld_variables(self) -> tuple[str, ...]:
         """List the reviewer's secret variables if a checkout has another person's commits, which it might run."""
-        parts = replace(self._parts, profile=self._launch_job.profile)
+        parts = replace(self._parts, profile=self._launch_spec.profile)
         for checkout in self._job.checkouts:
             if checkout.commit:
                 remote = self._checkouts.scratch.remotes[checkout.id]
@@ -81,10 +81,10 @@ class _PlanReviewExecutor:
         self._tell(f"{reviewer} compares the pull requests with the plan {plan}.")
         answer_file = name_answer_file()
         try:
-            await self._checkouts.fill(self._launch_job.secrets.mask)
+            await self._checkouts.fill(self._launch_spec.secrets.mask)
             review = await ask_until_valid(
                 self._agent,
-                replace(self._launch_job, withheld_variables=await self._list_withheld_variables()),
+                replace(self._launch_spec, withheld_variables=await self._list_withheld_variables()),
                 task=render_plan_prompt(self._job, self._parts.profile, answer_file),
                 answer_file=answer_file,
                 criteria=(),
@@ -103,6 +103,6 @@ class _PlanReviewExecutor:
         self._tell(f"{review.profile} has reviewed the plan {plan}, and found {found}.")
 
     def _tell(self, words: str) -> None:
-        detail = self._launch_job.secrets.mask(words)
-        add_to_log(self._launch_job.log, f"=== {detail}")
+        detail = self._launch_spec.secrets.mask(words)
+        add_to_log(self._launch_spec.log, f"=== {detail}")
         self._parts.report(RunnerEvent(event="notice", detail=detail))

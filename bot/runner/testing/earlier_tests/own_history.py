@@ -11,32 +11,32 @@ from bot.runner.git.tree_entries import read_entries
 from bot.runner.testing.earlier_tests.check import EarlierTestsChecker, has_passed
 from bot.runner.testing.earlier_tests.own_tests import OwnCommit, OwnTests, collect_own_tests
 from bot.runner.testing.earlier_tests.starts import StartFinder
-from bot.runner_api.runs import RunnerJob
+from bot.runner_api.runs import AttemptSpec
 from bot.toolchains.suites.change import FileRole
 
 
 @dataclass(frozen=True, slots=True)
 class OwnHistory:
-    """The commits before the repair ``job``. Its methods raise Outage and OSError."""
+    """The commits before the repair of ``spec``. Its methods raise Outage and OSError."""
 
-    job: RunnerJob
+    spec: AttemptSpec
     checker: EarlierTestsChecker
     starts: StartFinder
 
     async def read_rewritable_tests(self, start: str) -> OwnTests:
-        """Return what agents have added up to ``start`` for the job's issue."""
-        return await self._read_tests([row for row in self.job.judged_commits if self._is_own(row)], start)
+        """Return what agents have added up to ``start`` for the attempt's issue."""
+        return await self._read_tests([row for row in self.spec.judged_commits if self._is_own(row)], start)
 
     async def read_removable_tests(self, start: str, *, until: str = "") -> OwnTests:
-        """Return what agents have added for any issue that the job repairs, without ``until`` and later commits."""
-        rows = takewhile(lambda row: row.commit != until, self.job.judged_commits)
-        is_for_all = self.job.repairs_whole_pull
+        """Return what agents have added for any issue that the attempt repairs, without ``until`` and later commits."""
+        rows = takewhile(lambda row: row.commit != until, self.spec.judged_commits)
+        is_for_all = self.spec.repairs_whole_pull
         return await self._read_tests(
             [row for row in rows if self._is_own(row) or (is_for_all and not row.is_foreign)], start
         )
 
     def _is_own(self, row: JudgedCommit) -> bool:
-        return row.issue == self.job.number and not row.is_foreign
+        return row.issue == self.spec.number and not row.is_foreign
 
     async def _read_tests(self, rows: Sequence[JudgedCommit], start: str) -> OwnTests:
         commits = []
@@ -67,4 +67,4 @@ class OwnHistory:
         )
 
     def _has_other_authors(self) -> bool:
-        return any(row.precedes_foreign_commit or not self._is_own(row) for row in self.job.judged_commits)
+        return any(row.precedes_foreign_commit or not self._is_own(row) for row in self.spec.judged_commits)

@@ -6,7 +6,7 @@ from copy import replace
 from dataclasses import dataclass
 
 from bot.basics.errors import Outage
-from bot.runner.agents.launch import CannotStart, LaunchJob
+from bot.runner.agents.launch import CannotStart, LaunchSpec
 from bot.runner.agents.log import add_to_log
 from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.git.workspace import Workspace
@@ -72,21 +72,21 @@ class ExtraRuns(CommitRuns):
     """The runs of an attempt, whose tests may pass only in its workspace."""
 
     workspace: Workspace
-    workspace_job: LaunchJob | None = None
-    """The job that runs commands in the workspace, if the tests pass only there."""
+    workspace_spec: LaunchSpec | None = None
+    """The launch spec for commands in the workspace, if the tests pass only there."""
     is_built: bool = True
     """Whether ``target`` was built for a push. If not, GitHub has the work already."""
 
     async def _try_again(self, commit: str, first: SuiteRun) -> SuiteRun:
-        if self.workspace_job:
+        if self.workspace_spec:
             return combine_tries(first, await self._run(commit))
         return await super()._try_again(commit, first)
 
     async def _run_base(self) -> SuiteRun:
-        return await (self._run(self.target.base.commit) if self.workspace_job else super()._run_base())
+        return await (self._run(self.target.base.commit) if self.workspace_spec else super()._run_base())
 
     async def _run(self, commit: str) -> SuiteRun:
-        if self.workspace_job is None:
+        if self.workspace_spec is None:
             return await super()._run(commit)
         async with self.workspace.discard_test_writes(commit):
-            return await self.tester.run_in_workspace(replace(self.target, commit=commit), self.workspace_job)
+            return await self.tester.run_in_workspace(replace(self.target, commit=commit), self.workspace_spec)

@@ -18,22 +18,22 @@ from bot.runner.testing.earlier_tests.runs import CommitRuns
 from bot.runner.testing.earlier_tests.starts import StartFinder
 from bot.runner.testing.earlier_tests.tree import replace_entries
 from bot.runner.testing.results import SuiteRun
-from bot.runner_api.runs import RunnerJob
+from bot.runner_api.runs import AttemptSpec
 from bot.toolchains.earlier_suite.lost_tests import WrittenTest
 from bot.toolchains.suites.conventions import RunReport
 
 
 class WorkChecker:
-    """Runs the earlier tests for one commit of ``job``, or without a job for the commits of a person.
+    """Runs the earlier tests for one commit of an attempt, or without one for the commits of a person.
 
     ``own_run`` is the run of the work, and ``own_report`` what is known about the tests of ``commit`` itself.
     """
 
     def __init__(
-        self, job: RunnerJob | None, runs: CommitRuns, commit: str, own_run: SuiteRun, own_report: RunReport
+        self, spec: AttemptSpec | None, runs: CommitRuns, commit: str, own_run: SuiteRun, own_report: RunReport
     ) -> None:
         parts = runs.tester.parts
-        self._job = job
+        self._spec = spec
         self._runs = runs
         self._commit = commit
         self._own_report = own_report
@@ -49,8 +49,8 @@ class WorkChecker:
             is_turned_off=not parts.profile.earlier_tests,
         )
         # It is not known which test has failed in a check on GitHub, so any change of one might hide that failure.
-        may_change_own_tests = job and job.repair_number and "checks-failed" not in job.needs_repair
-        self._history = OwnHistory(job, self._checker, self._starts) if job and may_change_own_tests else None
+        may_change_own_tests = spec and spec.repair_number and "checks-failed" not in spec.needs_repair
+        self._history = OwnHistory(spec, self._checker, self._starts) if spec and may_change_own_tests else None
         self._single_run_checker = replace(self._checker, confirms_failures=False)
 
     async def check(self) -> EarlierTestsCheck:
@@ -66,7 +66,7 @@ class WorkChecker:
                 had_no_test=self._own_report.had_no_test,
                 failure_count=self._checker.own_run.failure_count,
             )
-        for weakening in self._job.weakening_commits if self._job else ():
+        for weakening in self._spec.weakening_commits if self._spec else ():
             # After a forced push the clone may lack that commit. Its warning then stays.
             with suppress(GitFailed, OSError):
                 check = await self._credit_restoration(check, weakening)
@@ -74,20 +74,20 @@ class WorkChecker:
 
     async def _check_own_change(self) -> EarlierTestsCheck:
         starts = await self._starts.find_starts(self._commit)
-        if self._job and (dropped_issue := self._job.issue_to_revert):
+        if self._spec and (dropped_issue := self._spec.issue_to_revert):
             starts = [await self._starts.remove_issue(start, dropped_issue) for start in starts]
         unreverted_starts = starts
-        if self._job and self._job.revert and not self._job.repair_number:
-            starts = [await self._starts.remove_merges(start, self._job.revert.changes) for start in starts]
+        if self._spec and self._spec.revert and not self._spec.repair_number:
+            starts = [await self._starts.remove_merges(start, self._spec.revert.changes) for start in starts]
             # A file with a conflict still has the tests of that work.
-            added = await self._read_added_tests(self._job.revert.changes)
+            added = await self._read_added_tests(self._spec.revert.changes)
             self._checker = replace(self._checker, removable_tests=added, rewritable_tests=added)
         checks = [await self._check_from(start, has_conflict=len(starts) > 1) for start in starts]
         check = max(checks, key=_rank_doubt)
         start = starts[checks.index(check)]
         unreverted_start = unreverted_starts[checks.index(check)]
         lost_tests = tuple(dict.fromkeys(name for row in checks for name in row.lost_tests))
-        if self._job and (self._job.repair_number or self._job.joint) and has_passed(check):
+        if self._spec and (self._spec.repair_number or self._spec.joint) and has_passed(check):
             check = await self._add_tests_of_base(check, start)
         on_new_code = check.before
         on_old_code = await self._count_tests_before(start, check)

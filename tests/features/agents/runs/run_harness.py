@@ -66,34 +66,34 @@ class RunHarness(AgentHarness):
         """Let the bot hear from the runner, through a surplus slot that gets no job."""
         assert self.next(slot=9, **more).reason == "no-slot"
 
-    def job(self, slot: int = 1, **more: Any) -> runs.RunnerJob:
+    def job(self, slot: int = 1, **more: Any) -> runs.AttemptSpec:
         """Ask for the next job of ``slot``, assert that there is one, and return it."""
         result = self.next(slot, **more)
         assert result.job, result.message
         return result.job
 
-    def job_after_push_to_base(self, slot: int = 1) -> runs.RunnerJob:
+    def job_after_push_to_base(self, slot: int = 1) -> runs.AttemptSpec:
         """Return the next job once GitHub has looked for conflicts, which the first question only starts."""
         assert self.next(slot).job is None
         self.wait(MIN_CONFLICT_POLL_INTERVAL)
         return self.job(slot)
 
-    def beat(self, job: runs.RunnerJob, seconds: float = 1, dollars: float | None = None) -> runs.BeatResult:
+    def beat(self, job: runs.AttemptSpec, seconds: float = 1, dollars: float | None = None) -> runs.BeatResult:
         """Send a heartbeat for ``job``, with the time and the money that its attempt has used."""
         result: runs.BeatResult = self.ask(runs.Beat(PROFILE, job.token, seconds, dollars))
         return result
 
-    def end(self, job: runs.RunnerJob, ending: AgentAttemptEnding, **more: Any) -> runs.EndResult:
+    def end(self, job: runs.AttemptSpec, ending: AgentAttemptEnding, **more: Any) -> runs.EndResult:
         """Report that the attempt of ``job`` has ended."""
         result: runs.EndResult = self.ask(runs.End(PROFILE, job.token, ending, **more))
         return result
 
-    def build_open_pull_act(self, job: runs.RunnerJob, number: int = NUMBER) -> acts.OpenPull:
+    def build_open_pull_act(self, job: runs.AttemptSpec, number: int = NUMBER) -> acts.OpenPull:
         """Build the act that opens the pull request of ``job``, without performing it."""
         opening = acts.OpenPull("anna", WAZAA, "Fix", f"Closes #{job.number}", number)
         return replace(opening, files={"a.py": str(number)}, head=f"ecos/{job.number}-a-part")
 
-    def deliver(self, job: runs.RunnerJob, number: int = NUMBER) -> None:
+    def deliver(self, job: runs.AttemptSpec, number: int = NUMBER) -> None:
         """End the attempt of ``job`` with a pull request. ecos learns about the pull request only after that end."""
         self.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=number)
         self.act(self.build_open_pull_act(job, number))

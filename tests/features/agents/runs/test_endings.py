@@ -61,7 +61,7 @@ def request_repair(harness: RunHarness, cause: str) -> None:
     harness.settle()
 
 
-def push_repair(harness: RunHarness, *, broke_off: bool, seen_first: bool = True) -> runs.RunnerJob:
+def push_repair(harness: RunHarness, *, broke_off: bool, seen_first: bool = True) -> runs.AttemptSpec:
     job = harness.job(lasting=3_600)
     harness.wait(5_000)
     harness.act(acts.Push("anna", WAZAA, NUMBER))

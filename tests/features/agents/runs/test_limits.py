@@ -140,7 +140,7 @@ def test_random_starts_ends_and_crashes_never_exceed_a_limit(seed: int) -> None:
     """Each agent uses a random part of what it is allowed. The test keeps its own books."""
     harness, dice = RunHarness(6), Random(seed)
     harness.limit(attempts=2, dollars=3, daily_dollars=11, slots_per_repository=3)
-    jobs, spent = dict[int, runs.RunnerJob](), dict[str, list[float]]()
+    jobs, spent = dict[int, runs.AttemptSpec](), dict[str, list[float]]()
     for _ in range(40):
         if job := jobs.pop(slot := dice.randint(1, 4), None):
             cost = round((job.dollars_left or 0) * dice.choice((0.2, 0.5, 1)), 6)

@@ -36,7 +36,7 @@ def list_write_kinds(harness: RunHarness, since: int) -> list[str]:
     return [deed.kind for deed in [*harness.iter_app_writes()][since:]]
 
 
-def send_heartbeats(harness: RunHarness, minutes: int, *jobs: runs.RunnerJob, alive: bool = True) -> None:
+def send_heartbeats(harness: RunHarness, minutes: int, *jobs: runs.AttemptSpec, alive: bool = True) -> None:
     for minute in range(1, minutes + 1):
         harness.wait(MINUTE)
         for job in jobs:

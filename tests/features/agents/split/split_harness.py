@@ -3,7 +3,7 @@
 import pytest
 
 from bot.basics.vocabulary import Duration, FactId, RepoName
-from bot.crews.port import Finished, Job, Step
+from bot.crews.port import CrewRequest, Finished, Step
 from bot.crews.proposal import ProposedIssue
 from bot.lab.sandbox.model.records import Comment, Issue
 from bot.record.policy import Policy
@@ -79,7 +79,7 @@ FIRST = ProposedIssue("N1", "flu", "Measure load", BODY, (), (), "how fast agent
 def start_with_crew_answer(finished: Finished, plan: str = PLAN) -> SplitHarness:
     """Return a harness in which a split of ``plan`` was requested and the crew answered with ``finished``."""
 
-    def crew(job: Job) -> tuple[tuple[Step, ...], Finished]:
+    def crew(job: CrewRequest) -> tuple[tuple[Step, ...], Finished]:
         return (), finished
 
     world = SplitHarness(SimulationSettings(crew=crew))

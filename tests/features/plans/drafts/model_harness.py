@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 
 from bot.crews.answers import Part, normalize_answer, parse_matched_pairs
 from bot.crews.due_steps import build_crew_result
-from bot.crews.port import Job, Step
+from bot.crews.port import CrewRequest, Step
 from bot.crews.search_words import SEARCH_WORDS_STEP, normalize_search_words
 from bot.crews.strict_json import MalformedJson
 from bot.record.draft import CrewFault, ModelUsage
@@ -40,7 +40,7 @@ class ScriptedModel:
     search_words: list[str] = field(default_factory=list)
     """What the model says if it is asked for search words. To say none is a failure."""
 
-    def __call__(self, job: Job) -> CrewRunResult:
+    def __call__(self, job: CrewRequest) -> CrewRunResult:
         if job.brief.search_language:
             return self._write_search_words(job)
         try:
@@ -53,7 +53,7 @@ class ScriptedModel:
             steps.append(Step("review", make_review_answer(right, {})))
         return tuple(steps), build_crew_result(steps, job.brief, None, None)
 
-    def _write_search_words(self, job: Job) -> CrewRunResult:
+    def _write_search_words(self, job: CrewRequest) -> CrewRunResult:
         try:
             answer = normalize_search_words(json.dumps({"phrases": self.search_words}))
         except MalformedJson as error:
@@ -61,7 +61,7 @@ class ScriptedModel:
         steps = (Step(SEARCH_WORDS_STEP, answer, ModelUsage(calls=1, tokens=500)),)
         return steps, build_crew_result(steps, job.brief, None, None)
 
-    def _write_answer(self, job: Job) -> str:
+    def _write_answer(self, job: CrewRequest) -> str:
         pairs = [
             entry | {"theory": line.id, "work": [work.id for work in job.brief.work if work.title in entry["work"]]}
             for entry in self.matches

@@ -6,7 +6,7 @@ from copy import replace
 
 import pytest
 
-from bot.crews.port import Finished, Job, Step
+from bot.crews.port import CrewRequest, Finished, Step
 from bot.crews.run_budget import BudgetExhausted, RunBudget
 from bot.crews.settings import DEFAULT_DAY_BUDGET, DEFAULT_RUN_BUDGET, UNBOUNDED, TokenPrice
 from bot.features.plans.drafts.inbounds import CrewReported
@@ -58,7 +58,7 @@ def test_budget_reservation_survives_a_crash_and_a_step_settles_only_its_own_res
 ) -> None:
     calls: list[ModelUsage] = []
 
-    async def run(_: SimulatedProcess, job: Job, stepped: Callable[[Step], None]) -> Finished:
+    async def run(_: SimulatedProcess, job: CrewRequest, stepped: Callable[[Step], None]) -> Finished:
         await job.book(MOST)
         calls.append(get_model_usage_today(harness.state, harness.now))
         await asyncio.sleep(60)
@@ -83,7 +83,7 @@ def test_proposal_omits_the_model_name_if_steps_ran_before_a_restart(
 ) -> None:
     """The operator may have restarted ecos to change the model."""
 
-    async def run(_: SimulatedProcess, job: Job, stepped: Callable[[Step], None]) -> Finished:
+    async def run(_: SimulatedProcess, job: CrewRequest, stepped: Callable[[Step], None]) -> Finished:
         if not job.done:
             stepped(Step("matching", "{}", REAL))
         await asyncio.sleep(60)
@@ -108,7 +108,7 @@ def test_proposal_omits_the_model_name_if_steps_ran_before_a_restart(
 def test_used_up_budget_is_reported_in_dollars_with_the_setting_that_limits_it(
     day_micros: int, run_micros: int, setting: str
 ) -> None:
-    def reserve_too_much(job: Job) -> tuple[tuple[Step, ...], Finished]:
+    def reserve_too_much(job: CrewRequest) -> tuple[tuple[Step, ...], Finished]:
         with pytest.raises(BudgetExhausted) as refusal:
             RunBudget(job.allowance, TokenPrice(1_000_000, 1_000_000)).reserve(989, 6_000)
         return (), Finished((), DraftAuthorKind.TEMPLATE, str(refusal.value), CrewFault.UNPAID)

@@ -7,7 +7,7 @@ import pytest
 from bot.basics.vocabulary import HOUR, Permission, RepoName, UserId, Visibility
 from bot.crews.brief import PlanWorkPair
 from bot.crews.matching import match_by_similar_words
-from bot.crews.port import Finished, Job, Step
+from bot.crews.port import CrewRequest, Finished, Step
 from bot.features.plans.drafts.facts import CrewAnswered, DraftEndReason, DraftTextRecorded
 from bot.features.plans.drafts.inbounds import CrewStepped
 from bot.features.plans.drafts.table import LINK_THEORY_SECTIONS, OPEN_DRAFTS
@@ -365,7 +365,7 @@ def test_section_is_removed_when_a_cited_repository_becomes_private() -> None:
     assert read_theory_section(harness) is None
 
 
-def lying(job: Job) -> tuple[tuple[Step, ...], Finished]:
+def lying(job: CrewRequest) -> tuple[tuple[Step, ...], Finished]:
     """FLUENCE#20 is no theory of everything."""
     (theory,) = [item.id for item in job.brief.theory if "everything" in item.words]
     (work,) = [fact.id for fact in job.brief.work if fact.ref == "FLUENCE#20"]
@@ -394,7 +394,7 @@ WHY = {
 }
 
 
-def troubled(job: Job) -> tuple[tuple[Step, ...], Finished]:
+def troubled(job: CrewRequest) -> tuple[tuple[Step, ...], Finished]:
     why = "matching: InternalServerError: <b>Initech</b> says no, see /srv/ecos and @everyone"
     return (), Finished(match_by_similar_words(job.brief), DraftAuthorKind.TEMPLATE, why, CrewFault.UNANSWERED)
 
@@ -411,7 +411,7 @@ def test_model_provider_error_is_logged_but_not_shown_in_the_proposal() -> None:
 
 @pytest.mark.parametrize("fault", mark_long_except(WHY, CrewFault.ABSENT))
 def test_proposal_explains_each_kind_of_crew_failure(fault: CrewFault) -> None:
-    def kept(job: Job) -> tuple[tuple[Step, ...], Finished]:
+    def kept(job: CrewRequest) -> tuple[tuple[Step, ...], Finished]:
         return (), Finished(match_by_similar_words(job.brief), DraftAuthorKind.TEMPLATE, "why", fault)
 
     (text,) = list_plan_proposals(start_with_proposal(course=SimulationSettings(crew=kept)))
@@ -422,7 +422,7 @@ def test_proposal_explains_each_kind_of_crew_failure(fault: CrewFault) -> None:
 STEPS = tuple(Step(name, f"what {name} says", ModelUsage(calls=1)) for name in ("matching", "review"))
 
 
-def stepping(job: Job) -> tuple[tuple[Step, ...], Finished]:
+def stepping(job: CrewRequest) -> tuple[tuple[Step, ...], Finished]:
     done = {step.name for step in job.done}
     return tuple(step for step in STEPS if step.name not in done), Finished(
         match_by_similar_words(job.brief), DraftAuthorKind.CREW

@@ -4,7 +4,7 @@ import pytest
 
 from bot.commands.parser import parse_commands
 from bot.crews.brief import PlanWorkPair
-from bot.crews.port import Finished, Job, Step
+from bot.crews.port import CrewRequest, Finished, Step
 from bot.features.plans.drafts.facts import DraftApproved
 from bot.record.draft import DraftAuthorKind
 from bot.record.payload import Decided
@@ -64,7 +64,7 @@ def test_output_of_a_prompt_injected_model_does_not_appear_in_the_draft(part: in
     """It pairs everything with everything, and its answers are what strangers told it to say."""
     texts = [text for _, text in INJECTIONS[part::PARTS]]
 
-    def parrot(job: Job) -> tuple[tuple[Step, ...], Finished]:
+    def parrot(job: CrewRequest) -> tuple[tuple[Step, ...], Finished]:
         steps = tuple(Step(f"matching-{nth}", text) for nth, text in enumerate(texts))
         pairs = tuple(PlanWorkPair(t.id, w.id) for t in job.brief.theory for w in job.brief.work)
         return steps, Finished(pairs, DraftAuthorKind.CREW)

@@ -18,7 +18,7 @@ def bind_runner_operations(runs: RunService, claims: ClaimTools) -> list[Handler
         bind_handler(operations.ENROLL, runs.enroll_profile),
         bind_handler(operations.SET, runs.set_limits),
         bind_handler(operations.LIST, runs.list_runs),
-        bind_handler(operations.NEXT, runs.get_next_job),
+        bind_handler(operations.NEXT, runs.get_next_attempt),
         bind_handler(operations.BEAT, runs.handle_heartbeat),
         bind_handler(operations.APPEND_TRANSCRIPT, runs.append_transcript),
         bind_handler(operations.END, runs.end_attempt),

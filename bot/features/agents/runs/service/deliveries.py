@@ -9,7 +9,7 @@ from bot.findings.stored import list_judged_commits, read_proof
 from bot.record.codec import encode_document
 from bot.record.proof import UnpublishedChange, clean_proof
 from bot.record.text import Text
-from bot.runner_api.runs import PushedWork, RunnerJob
+from bot.runner_api.runs import AttemptSpec, PushedWork
 from bot.state.feature_tables.attempts import AGENT_RUNS, find_attempt
 from bot.state.feature_tables.bookings import AttemptBooking
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery, map_weakening_commits
@@ -67,11 +67,11 @@ def build_amended_proof(
     return [calls.build_text(encode_document(amended).decode(), issue)]
 
 
-def list_commits_to_judge(job: RunnerJob, issue: IssueId, caller: Caller) -> tuple[JudgedCommit, ...]:
-    """List the earlier commits that the runner of ``job`` needs to reach the same verdicts as the bot."""
-    if job.pull_request is None:
+def list_commits_to_judge(spec: AttemptSpec, issue: IssueId, caller: Caller) -> tuple[JudgedCommit, ...]:
+    """List the earlier commits that the runner of ``spec`` needs to reach the same verdicts as the bot."""
+    if spec.pull_request is None:
         return ()
-    pull = IssueId(issue.repo, job.pull_request)
+    pull = IssueId(issue.repo, spec.pull_request)
     weakening = map_weakening_commits(pull, caller.state)
     return tuple(
         commit

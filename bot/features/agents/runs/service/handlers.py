@@ -208,28 +208,28 @@ class RunService:
         await requesting.set_run_together(self._calls, caller, plan, DASHBOARD_OPERATOR, params.together)
         return str(caller.format_item_name(plan))
 
-    async def get_next_job(self, caller: Caller, params: types.Next) -> types.NextResult:
-        """Start or resume an attempt in the caller's slot and return its job, or say why there is no work."""
+    async def get_next_attempt(self, caller: Caller, params: types.Next) -> types.NextResult:
+        """Start or resume an attempt in the caller's slot and return its spec, or say why there is no work."""
         slot = await build_agent_caller(caller, params.profile, f"{params.runner}-{params.slot}")
-        result = await self._starter.wait_for_job(slot, params)
+        result = await self._starter.wait_for_attempt(slot, params)
         if result.job and (booking := find_booking(slot.holder.agent, Index(result.job.token), slot.state)):
             self.reports.note_start(booking.item)
         return result
 
-    async def preview_jobs(self, caller: Caller, params: types.Next) -> types.DryRunResult:
-        """Return the jobs that a runner would start, each with the context that its agent would get. Nothing
+    async def preview_attempts(self, caller: Caller, params: types.Next) -> types.DryRunResult:
+        """Return the attempts that a runner would start, each with the context that its agent would get. Nothing
         is started.
         """
         caller = await build_agent_caller_for_dry_run(caller, params.profile)
         await self._stale_work.wait_until_fresh(partial(self._starter.find_staleness, caller, params))
-        preview = await self._starter.preview_jobs(caller, params)
+        preview = await self._starter.preview_attempts(caller, params)
         contexts = [
             {
                 **await self._build_issue_context(
-                    _build_issue_scoped_caller(caller, job), Context(job.item, types.MAX_CONTEXT_CHARS)
+                    _build_issue_scoped_caller(caller, spec), Context(spec.item, types.MAX_CONTEXT_CHARS)
                 )
             }
-            for job in preview.jobs
+            for spec in preview.jobs
         ]
         return types.DryRunResult(preview.jobs, preview.message, tuple(contexts))
 
@@ -533,12 +533,12 @@ def _find_attempts_by_token(caller: Caller, tokens: tuple[int, ...]) -> tuple[tu
     return tuple(sorted(attempts))
 
 
-def _build_issue_scoped_caller(caller: Caller, job: types.RunnerJob) -> Caller:
-    """Return a caller with the rights that the token for the job's issue would give.
+def _build_issue_scoped_caller(caller: Caller, spec: types.AttemptSpec) -> Caller:
+    """Return a caller with the rights that the token for the attempt's issue would give.
 
     The agent need not be registered yet.
     """
-    item = caller.resolve_item(job.item)
+    item = caller.resolve_item(spec.item)
     state = caller.state
     sees = frozenset(repo for repo in caller.sees if may_readers_know(state, repo, item.repo))
     grant = ApiTokenGrant(caller.holder.agent, agent=True, only=item)

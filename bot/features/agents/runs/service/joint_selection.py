@@ -1,4 +1,4 @@
-"""Supplies what joint runs add to a dry run, and to the description of a runner's job."""
+"""Supplies what joint runs add to a dry run, and to the description of an attempt."""
 
 from functools import partial
 
@@ -25,7 +25,7 @@ def build_preview_state(caller: Caller, params: types.Next) -> State:
 
 
 def describe_joint_run(caller: Caller, issue: IssueId, plan: IssueId) -> types.JointBranchTarget:
-    """Describe the joint run of ``plan`` for a job, with only what the readers of ``issue`` may know."""
+    """Describe the joint run of ``plan`` for an attempt, with only what the readers of ``issue`` may know."""
     pull = find_open_pull(plan, issue.repo, caller.state)
     number = pull.number if pull else None
     branch = build_joint_branch_name(plan, issue.repo, caller.state)

@@ -91,7 +91,7 @@ class ReportStore:
         return report.activity if report and report.token == token else None
 
     def note_start(self, item: IssueId) -> None:
-        """Note that a runner has got its job from this process. It sends its fingerprints before its agent starts."""
+        """Note that a runner has got its spec from this process. It sends its fingerprints before its agent starts."""
         self._items_with_known_secrets.put(item, None)
 
     def count_fingerprints(self, item: IssueId) -> int:

@@ -25,6 +25,7 @@ from bot.features.agents.runs.fallbacks import has_free_slot
 from bot.features.agents.runs.joint_lookup import JointRunLookup
 from bot.features.agents.runs.joint_rules import find_open_pull
 from bot.features.agents.runs.rules import decide_attempt_start, find_booking_claim
+from bot.features.agents.runs.service.attempt_spec import add_attempt_to_spec, build_attempt_spec
 from bot.features.agents.runs.service.batch_pacing import wait_for_room
 from bot.features.agents.runs.service.consent import (
     fetch_unallowed,
@@ -35,7 +36,6 @@ from bot.features.agents.runs.service.consent import (
 from bot.features.agents.runs.service.fallback_slots import FallbackSlot, build_fallback_slots
 from bot.features.agents.runs.service.issue_selector import NOTHING_READY_REASONS, IssueSelector
 from bot.features.agents.runs.service.issue_text import IssueChangeDetector, hash_stored_issue_text, is_text_trusted
-from bot.features.agents.runs.service.job_description import add_attempt_to_job, describe_job
 from bot.features.agents.runs.service.joint_selection import build_preview_state
 from bot.features.agents.runs.service.known_runners import KnownRunners, describe_runner
 from bot.features.agents.runs.service.postponements import Postponements
@@ -121,7 +121,7 @@ class AttemptStarter:
         repos = None if caller.works == caller.sees else caller.works
         return self._backlog.stale_work.check_plan(caller, caller.resolve_item(reference) if reference else None, repos)
 
-    async def wait_for_job(self, caller: Caller, params: types.Next) -> types.NextResult:
+    async def wait_for_attempt(self, caller: Caller, params: types.Next) -> types.NextResult:
         """Resume or start an attempt in the caller's slot, waiting up to ``params.wait`` seconds for work.
 
         Each check for work uses the rights that the caller has at that time.
@@ -138,9 +138,9 @@ class AttemptStarter:
                 is_last_check = clock() >= deadline
                 # Read this before checking for work, since ecos may catch up just after that check.
                 staleness = self.find_staleness(caller, params) if is_last_check else None
-                job = await self._resume_or_start(caller, params, fallbacks)
-                if job is not None or is_last_check:
-                    return await self._build_next_result(caller, params, fallbacks, job, staleness)
+                spec = await self._resume_or_start(caller, params, fallbacks)
+                if spec is not None or is_last_check:
+                    return await self._build_next_result(caller, params, fallbacks, spec, staleness)
                 next_poll_time = self._may_slot_start(caller, params) and self.conflict_poller.find_next_poll_time(
                     caller
                 )
@@ -157,19 +157,19 @@ class AttemptStarter:
 
     async def _resume_or_start(
         self, caller: Caller, params: types.Next, fallbacks: Sequence[FallbackSlot]
-    ) -> types.RunnerJob | None:
-        """Return the job of the slot's running attempt, or else of a new one. Work that is handed over comes first."""
+    ) -> types.AttemptSpec | None:
+        """Return the spec of the slot's running attempt, or else of a new one. Work that is handed over comes first."""
         members = [*((slot.caller, slot.request) for slot in fallbacks), (caller, params)]
         for member, _ in members:
             # A slot that is shutting down gets its attempt at once, so that it can give the attempt back.
             if self._may_slot_start(caller, params) and self._must_wait_to_resume(member):
                 return None
-            if job := await self._resume_attempt(member, params):
-                return job
+            if spec := await self._resume_attempt(member, params):
+                return spec
         chain = _list_chain(caller, params, fallbacks)
         for member, request in members:
-            if self._may_slot_start(caller, params) and (job := await self._start_best_issue(member, request, chain)):
-                return job
+            if self._may_slot_start(caller, params) and (spec := await self._start_best_issue(member, request, chain)):
+                return spec
         return None
 
     def _must_wait_to_resume(self, caller: Caller) -> bool:
@@ -192,19 +192,19 @@ class AttemptStarter:
         caller: Caller,
         params: types.Next,
         fallbacks: Sequence[FallbackSlot],
-        job: types.RunnerJob | None,
+        spec: types.AttemptSpec | None,
         staleness: StalenessSummary | None,
     ) -> types.NextResult:
-        """Return the answer to ``runs.next``: the job, or else why there is none and whether more work may come."""
+        """Return the answer to ``runs.next``: the spec, or else why there is none and whether more work may come."""
         slots = self._count_allowed_slots(caller, params)
         profile = caller.holder.agent
         requesters = list_requesters(caller, profile)
         waiting_repositories = _list_waiting_repositories(caller, params.runner)
         for slot in fallbacks:
             waiting_repositories += _list_waiting_repositories(slot.caller, params.runner, slot.request.profile)
-        if job is not None:
+        if spec is not None:
             self.known_runners.note_passed_over(caller, params.runner, ())
-            return types.NextResult(slots=slots, job=job, waiting=waiting_repositories, requesters=requesters)
+            return types.NextResult(slots=slots, job=spec, waiting=waiting_repositories, requesters=requesters)
         reason = "no-slot"
         message = f"{profile} has {slots} slots."
         if self._may_slot_start(caller, params):
@@ -243,12 +243,12 @@ class AttemptStarter:
             reason in ("backoff", "paused") and not self._build_selector(caller, params).checker.find_runner_obstacle()
         )
 
-    async def _prepare_job(self, caller: Caller, item: IssueId, pull: IssueId | None) -> types.RunnerJob | None:
-        """Describe the job for ``item``, and fetch the branch of ``pull`` if the job is a repair.
+    async def _prepare_spec(self, caller: Caller, item: IssueId, pull: IssueId | None) -> types.AttemptSpec | None:
+        """Describe the spec for ``item``, and fetch the branch of ``pull`` if it is a repair.
 
         If GitHub does not answer for that pull request or has closed it, the repair is postponed and the
         result is None, so that other work goes on. So is an issue whose joint pull request was just closed,
-        or whose job meets a bug.
+        or whose spec meets a bug.
         """
         if pull is None and (closed_pull := await _find_just_closed_joint_pull(caller, item)):
             name = caller.format_item_name(closed_pull)
@@ -260,7 +260,7 @@ class AttemptStarter:
                     self._postponements.postpone_start(caller, item, refusal, is_lasting=True)
                     return None
                 branch = await fetch_pull_branch(caller, pull, must_be_open=True) if pull else None
-                return await describe_job(caller, item, pull, branch)
+                return await build_attempt_spec(caller, item, pull, branch)
         except OperationFailed as failure:
             self._postponements.postpone_start(caller, item, f"{failure}.", is_lasting=True)
             return None
@@ -275,8 +275,8 @@ class AttemptStarter:
         running = get_profile_account(caller.holder.agent, caller.state).running
         return next((booking for booking in running if booking.slot == caller.holder.instance), None)
 
-    async def _resume_attempt(self, caller: Caller, params: types.Next) -> types.RunnerJob | None:
-        """Return the job of the slot's running attempt with a new access token, or None if there is none to resume.
+    async def _resume_attempt(self, caller: Caller, params: types.Next) -> types.AttemptSpec | None:
+        """Return the spec of the slot's running attempt with a new access token, or None if there is none to resume.
 
         The attempt is handed back because its runner may know more than the log: the work may be finished.
         The attempt is ended instead if its text or a request since is not allowed, unless its pull request is
@@ -294,8 +294,8 @@ class AttemptStarter:
         is_held = is_held and not is_standing_back(caller.state)
         if is_held and ((pull and not booking.is_repair) or await self._may_read_and_run(caller, params, item)):
             branch = await fetch_pull_branch(caller, pull.id) if pull else None
-            job = await describe_job(caller, item, pull.id if pull else None, branch)
-            if booking.is_repair or pull is None or is_runner_branch(job.branch or "", item, caller.state):
+            spec = await build_attempt_spec(caller, item, pull.id if pull else None, branch)
+            if booking.is_repair or pull is None or is_runner_branch(spec.branch or "", item, caller.state):
                 secret = generate_token()
                 time = estimate_lost_time(booking, now)
                 await self.runner_calls.submit(
@@ -303,16 +303,16 @@ class AttemptStarter:
                         item=item, profile=profile, token=booking.token, time=time, cost=None, digest=hash_token(secret)
                     )
                 )
-                if resumed_job := self._complete_job(caller, job, secret):
-                    return replace_struct(resumed_job, resumed=True)
+                if resumed_spec := self._complete_spec(caller, spec, secret):
+                    return replace_struct(resumed_spec, resumed=True)
                 return None
         await self.runner_calls.submit(build_vanished_end_call(profile, booking, now))
         return None
 
     async def _start_best_issue(
         self, caller: Caller, params: types.Next, chain: Sequence[Runner]
-    ) -> types.RunnerJob | None:
-        """Try the available issues, the best first, and return the job of the first attempt that starts, or None."""
+    ) -> types.AttemptSpec | None:
+        """Try the available issues, the best first, and return the spec of the first attempt that starts, or None."""
         if is_standing_back(caller.state):
             return None
         profile = caller.holder.agent
@@ -330,8 +330,8 @@ class AttemptStarter:
                         reason = describe_limit_wait(LimitScope.CONTENT, room_at)
                         self._postponements.postpone_start(caller, item, reason, room_at)
                         tried.update(batch_issues)
-                    elif job := await self._try_start_attempt(caller, params, item, chain):
-                        return job
+                    elif spec := await self._try_start_attempt(caller, params, item, chain):
+                        return spec
             finally:
                 self._starts_in_progress[profile] -= 1
         return None
@@ -373,8 +373,8 @@ class AttemptStarter:
 
     async def _try_start_attempt(
         self, caller: Caller, params: types.Next, item: IssueId, chain: Sequence[Runner]
-    ) -> types.RunnerJob | None:
-        """Try to start an attempt at ``item``, and return its job or None.
+    ) -> types.AttemptSpec | None:
+        """Try to start an attempt at ``item``, and return its spec or None.
 
         A start that the current state already refuses is not written to the log.
         """
@@ -383,8 +383,8 @@ class AttemptStarter:
         pull = find_repairable_pull(caller, item)
         secret = generate_token()
         # Ask GitHub before the claim is made, so that a slow answer does not delay the token.
-        job = await self._prepare_job(caller, item, pull)
-        if job is None or self._backlog.stale_work.is_stale(item, caller.build_work_model()):
+        spec = await self._prepare_spec(caller, item, pull)
+        if spec is None or self._backlog.stale_work.is_stale(item, caller.build_work_model()):
             return None
         if chain and not self._build_selector(caller, params, chain).has_turn_at(
             item, find_repairable_pull(caller, item)
@@ -398,9 +398,9 @@ class AttemptStarter:
         budget = build_budget(caller.holder.agent, caller.state, caller.ports.now())
         is_named = call.plan == item or is_requested_despite_failing_base(item, caller.state)
         if is_named and budget.find_backoff(params.runner, item.repo):
-            job = replace_struct(job, despite_base=True)
+            spec = replace_struct(spec, despite_base=True)
         await self.runner_calls.submit(replace(call, digest=hash_token(secret)), *texts)
-        return self._complete_job(caller, job, secret)
+        return self._complete_spec(caller, spec, secret)
 
     def _build_start_call(
         self,
@@ -442,8 +442,8 @@ class AttemptStarter:
             call = replace(call, joint=plan, basis=tuple(list_unmerged_prerequisites(item, caller.build_work_model())))
         return replace(call, need=need, question=texts[0].id if texts else None), texts
 
-    def _complete_job(self, caller: Caller, job: types.RunnerJob, secret: str) -> types.RunnerJob | None:
-        """Return ``job`` completed with its access token and its attempt.
+    def _complete_spec(self, caller: Caller, spec: types.AttemptSpec, secret: str) -> types.AttemptSpec | None:
+        """Return ``spec`` completed with its access token and its attempt.
 
         The result is None if the log refused the call that had this ``secret``.
         """
@@ -451,11 +451,11 @@ class AttemptStarter:
         if booking is None or booking.digest != hash_token(secret):
             return None
         digest = hash_stored_issue_text(caller, booking.item)
-        job = replace_struct(job, issue_token=secret, text_digest=digest)
-        return add_attempt_to_job(caller, caller.state, job, booking)
+        spec = replace_struct(spec, issue_token=secret, text_digest=digest)
+        return add_attempt_to_spec(caller, caller.state, spec, booking)
 
-    async def preview_jobs(self, caller: Caller, params: types.Next) -> types.DryRunResult:
-        """Return the jobs that the runner would start now, without starting any.
+    async def preview_attempts(self, caller: Caller, params: types.Next) -> types.DryRunResult:
+        """Return the attempts that the runner would start now, without starting any.
 
         Each start is decided on a copy of the state, so that the next one sees how much of the limits it
         uses.
@@ -465,12 +465,12 @@ class AttemptStarter:
         chain = _list_chain(caller, params, await build_fallback_slots(caller, params))
         state = build_preview_state(caller, params)
         now = caller.ports.now()
-        jobs = list[types.RunnerJob]()
+        specs = list[types.AttemptSpec]()
         tried = self._postponements.list_postponed_issues(caller)
-        while len(jobs) < self._count_allowed_slots(caller, params):
+        while len(specs) < self._count_allowed_slots(caller, params):
             item = self._build_selector(caller, params, chain, is_preview=True).find_best_issue(tried)
             if item is None or is_standing_back(state):
-                if jobs:
+                if specs:
                     break
                 reason, message = await self._explain_no_work(caller, params, chain, is_preview=True)
                 if self._is_looking_for_work(caller, params, reason):
@@ -479,21 +479,21 @@ class AttemptStarter:
             tried.add(item)
             if not await self._is_text_trusted(caller, item):
                 continue
-            slot = replace_fields(caller, holder=replace(caller.holder, instance=f"({len(jobs)})"))
+            slot = replace_fields(caller, holder=replace(caller.holder, instance=f"({len(specs)})"))
             pull = find_repairable_pull(caller, item)
-            if (prepared_job := await self._prepare_job(caller, item, pull)) is None:
+            if (prepared_spec := await self._prepare_spec(caller, item, pull)) is None:
                 continue
             call, _ = self._build_start_call(slot, params, item, pull, chain, is_preview=True)
             facts = _simulate_start(caller, call, state) if call.need is None else ()
             if facts:
                 for fact in facts:
-                    apply_fact(state, fact, Index(state.applied_index + 1 + len(jobs)), now)
+                    apply_fact(state, fact, Index(state.applied_index + 1 + len(specs)), now)
                 booking = get_profile_account(caller.holder.agent, state).running[-1]
-                job = add_attempt_to_job(caller, state, prepared_job, booking)
+                spec = add_attempt_to_spec(caller, state, prepared_spec, booking)
                 digest = hash_stored_issue_text(caller, item)
-                jobs += [replace_struct(job, token=0, text_digest=digest)] if job else []
-        message = _explain_missing_label(caller, params) if jobs else ""
-        return types.DryRunResult(tuple(jobs), message)
+                specs += [replace_struct(spec, token=0, text_digest=digest)] if spec else []
+        message = _explain_missing_label(caller, params) if specs else ""
+        return types.DryRunResult(tuple(specs), message)
 
 
 def _list_chain(caller: Caller, params: types.Next, fallbacks: Sequence[FallbackSlot]) -> tuple[Runner, ...]:

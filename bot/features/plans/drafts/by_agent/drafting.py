@@ -38,7 +38,7 @@ class AgentDrafting:
     check_brief: Callable[[], object]
     """Raises NoDraft if what the brief has may not be shown any more."""
 
-    async def run(self, request: port.Job, stepped: Callable[[port.Step], None]) -> port.Finished:
+    async def run(self, request: port.CrewRequest, stepped: Callable[[port.Step], None]) -> port.Finished:
         """Return the agent's result, or else the pairs with similar words and why the agent has found none."""
         brief = await self._remove_words_of_outsiders(request)
         if brief is None:
@@ -59,7 +59,7 @@ class AgentDrafting:
             finished = build_crew_result((), request.brief, finished.trouble, finished.fault)
         return replace(finished, agent=self.profile)
 
-    def _build_steps(self, request: port.Job) -> ReadingSteps:
+    def _build_steps(self, request: port.CrewRequest) -> ReadingSteps:
         draft = self.draft
         is_from_terminal = bool(draft.agent) and draft.by.by == OPERATOR
         job = Job(
@@ -91,7 +91,7 @@ class AgentDrafting:
             waits_for_consent=False,
         )
 
-    async def _remove_words_of_outsiders(self, request: port.Job) -> Brief | None:
+    async def _remove_words_of_outsiders(self, request: port.CrewRequest) -> Brief | None:
         """Return the brief without the unapproved words of outsiders, or None if the plan has such words.
 
         A crew's model can only answer, but an agent can run commands. So a merge does not count as an approval here:
@@ -104,7 +104,7 @@ class AgentDrafting:
         facts = (work if work.item in trusted else replace(work, title="", body="") for work in brief.work)
         return replace(brief, work=tuple(facts))
 
-    async def _keep_trusted(self, items: list[IssueId], request: port.Job) -> set[IssueId]:
+    async def _keep_trusted(self, items: list[IssueId], request: port.CrewRequest) -> set[IssueId]:
         context = self.context
         state = context.state
         screen = AuthorScreen(state, context.send)

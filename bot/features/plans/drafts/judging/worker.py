@@ -11,7 +11,7 @@ from functools import partial
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import FOREVER, HOUR, DraftId, Instant, IssueId
 from bot.crews.brief import Brief
-from bot.crews.port import Finished, Job, Reservation, Step
+from bot.crews.port import CrewRequest, Finished, Reservation, Step
 from bot.features.plans.drafts.handlers import make_draft_id
 from bot.features.plans.drafts.judging.brief import (
     MAX_JUDGED_SUGGESTIONS,
@@ -149,7 +149,7 @@ class SuggestionJudge(FeatureWorker):
             left_of_run = context.limits.run.subtract(sum(step_costs, ModelUsage()))
             return budgets.reserve(name, left_of_run) if self._may_still_send(brief) else None
 
-        job = Job(
+        request = CrewRequest(
             draft=name,
             brief=brief,
             allowance=budgets.reserve(name, context.limits.run),
@@ -158,7 +158,7 @@ class SuggestionJudge(FeatureWorker):
             book=partial(budgets.book, name, brief.target),
         )
         try:
-            finished = await context.crews.run(job, book_step)
+            finished = await context.crews.run(request, book_step)
             for booking in bookings:
                 await booking
             return finished

@@ -61,7 +61,7 @@ LOG_DESCRIPTIONS = (LogDescription(CrewBooked, _describe_booking), LogDescriptio
 
 
 class CrewBudgets:
-    """The reservations and bookings of a worker's crew runs, each under the name of its job."""
+    """The reservations and bookings of a worker's crew runs, each under the name of its request."""
 
     def __init__(self, context: WorkerContext, salt: Callable[[], bytes]) -> None:
         self._context = context

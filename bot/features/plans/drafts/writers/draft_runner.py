@@ -16,7 +16,7 @@ from bot.crews.brief import Brief, drop_withheld_work
 from bot.crews.coding_agent import CORRECTABLE_FAULTS
 from bot.crews.due_steps import build_crew_result
 from bot.crews.matching import match_by_similar_words
-from bot.crews.port import Finished, Job, Reservation, Step
+from bot.crews.port import CrewRequest, Finished, Reservation, Step
 from bot.crews.proposal import LookupQuestion
 from bot.crews.run_budget import add_budget_advice
 from bot.crews.sentences import check_crew_result
@@ -224,7 +224,7 @@ class DraftRunner(DraftWriter):
             step_tasks.append(self._context.scheduler.start(logged, persistent=True))
 
         reservation = Reservation(lambda: self._budgets.reserved.pop(name, None), lambda: self._renew_budget(name))
-        job = Job(
+        request = CrewRequest(
             draft=name,
             brief=drop_withheld_work(crew_brief),
             done=logged_steps,
@@ -233,41 +233,41 @@ class DraftRunner(DraftWriter):
             reservation=reservation,
             book=partial(self._budgets.book, name, draft.item),
         )
-        job = replace(job, ask=ask) if ask else job
-        finished = await self._run_job(job, draft, on_step)
+        request = replace(request, ask=ask) if ask else request
+        finished = await self._run_request(request, draft, on_step)
         for step in step_tasks:
             await step
         if finished.trouble:
-            last_allowance = self._budgets.reserved.get(name, allowance)  # a job that waited has got a new one
+            last_allowance = self._budgets.reserved.get(name, allowance)  # a request that waited has a new one
             trouble = add_budget_advice(finished.trouble, last_allowance, self._compute_left_of_run(draft))
             finished = replace(finished, trouble=trouble)
         # steps from before a restart may be another model's
         return replace(finished, model="") if logged_steps else finished
 
-    async def _run_job(self, job: Job, draft: Draft, on_step: Callable[[Step], None]) -> Finished:
-        """Give ``job`` to the agent of ``--agent``, or else to a crew, or else to the planner if it may take it."""
+    async def _run_request(self, request: CrewRequest, draft: Draft, on_step: Callable[[Step], None]) -> Finished:
+        """Give ``request`` to the agent of ``--agent``, or else to a crew, or else to the planner if it may take it."""
         context = self._context
         profile = choose_drafting_profile(draft, context.drafting_profile)
         if not profile:
-            return await context.crews.run(job, on_step)
+            return await context.crews.run(request, on_step)
         has_agent_begun = DraftStage.AGENT_WAITING in dict(draft.steps)
         if not (draft.agent or has_agent_begun):
-            finished = await context.crews.run(job, on_step)
+            finished = await context.crews.run(request, on_step)
             if not has_lacked_model(finished):
                 return finished
         # A person who has stopped the agent at its search words does not want it to start again for the matching.
-        if failure := self._agent_failures.get(job.draft):
-            return replace(build_crew_result((), job.brief, failure.trouble, failure.fault), agent=profile)
+        if failure := self._agent_failures.get(request.draft):
+            return replace(build_crew_result((), request.brief, failure.trouble, failure.fault), agent=profile)
         drafting = AgentDrafting(
             draft=draft,
             profile=profile,
             context=context,
-            log_stage=partial(self._log_agent_stage, job.draft, profile),
-            check_brief=partial(self._require_draft_and_brief, job.draft),
+            log_stage=partial(self._log_agent_stage, request.draft, profile),
+            check_brief=partial(self._require_draft_and_brief, request.draft),
         )
-        finished = await drafting.run(job, on_step)
+        finished = await drafting.run(request, on_step)
         if finished.fault and finished.fault not in CORRECTABLE_FAULTS:
-            self._agent_failures[job.draft] = finished
+            self._agent_failures[request.draft] = finished
         return finished
 
     async def _log_agent_stage(self, name: DraftId, profile: str, stage: DraftStage) -> None:

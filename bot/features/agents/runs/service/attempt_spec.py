@@ -1,4 +1,4 @@
-"""Describes the job that a runner gets: its issue, its dependencies, and what its attempt may use."""
+"""Describes the spec that a runner gets: its issue, its dependencies, and what its attempt may use."""
 
 from msgspec.structs import replace as replace_struct
 
@@ -35,11 +35,13 @@ from bot.text.consent import agrees_to_overwrite
 from bot.work.joint import list_unmerged_prerequisites
 from bot.work.requests import find_order_of_round
 
-MAX_DEPENDENCIES_PER_JOB = 20
+MAX_DEPENDENCIES_PER_ATTEMPT = 20
 
 
-async def describe_job(caller: Caller, item: IssueId, pull: IssueId | None, branch: str | None) -> types.RunnerJob:
-    """Describe the job for ``item``, without the fields that the log decides.
+async def build_attempt_spec(
+    caller: Caller, item: IssueId, pull: IssueId | None, branch: str | None
+) -> types.AttemptSpec:
+    """Describe the spec for ``item``, without the fields that the log decides.
 
     A waived dependency is left out, because it would hold back the pull request.
     """
@@ -62,7 +64,7 @@ async def describe_job(caller: Caller, item: IssueId, pull: IssueId | None, bran
         for blocker in (*unmerged_basis, *met_dependencies)
         if may_readers_know(state, blocker.repo, item.repo)
     )
-    return types.RunnerJob(
+    return types.AttemptSpec(
         item=name,
         repository=name.partition("#")[0],
         number=item.number,
@@ -72,32 +74,32 @@ async def describe_job(caller: Caller, item: IssueId, pull: IssueId | None, bran
         attempt=0,
         pull_request=pull.number if pull else None,
         branch=branch,
-        depends_on=tuple(dependency_names)[:MAX_DEPENDENCIES_PER_JOB],
+        depends_on=tuple(dependency_names)[:MAX_DEPENDENCIES_PER_ATTEMPT],
     )
 
 
-def add_attempt_to_job(
-    caller: Caller, state: State, job: types.RunnerJob, booking: AttemptBooking
-) -> types.RunnerJob | None:
-    """Return ``job`` with the number, token, use and allowance of its attempt, or None if the agent run is gone."""
+def add_attempt_to_spec(
+    caller: Caller, state: State, spec: types.AttemptSpec, booking: AttemptBooking
+) -> types.AttemptSpec | None:
+    """Return ``spec`` with the number, token, use and allowance of its attempt, or None if the agent run is gone."""
     if (run := AGENT_RUNS.of(state).get(booking.item)) is None:
         return None
     attempt = run.attempts[-1]
     budget = build_budget(attempt.profile, state, booking.seen, booking.declared)
     run_after_failure = replace(run, used=run.used + booking.usage)
     member = JOINT_RUN_MEMBERS.of(state).get(booking.item)
-    judged = list_commits_to_judge(job, booking.item, caller)
+    judged = list_commits_to_judge(spec, booking.item, caller)
     approved = find_approved_workflows(booking.item, state)
-    pull = IssueId(booking.item.repo, job.pull_request) if job.pull_request else None
+    pull = IssueId(booking.item.repo, spec.pull_request) if spec.pull_request else None
     return replace_struct(
-        job,
+        spec,
         judged_commits=judged,
         weakening_commits=tuple(list_commits_to_restore(judged)),
         joint=describe_joint_run(caller, booking.item, member.plan) if member else None,
         dropped=_name_dropped_bases(caller, booking.item),
         issue_to_revert=_find_issue_to_revert(booking.item, state) if booking.is_repair else None,
         repairs_whole_pull=booking.is_repair and is_repair_for_whole_pull(booking.item, state),
-        commits_before_plan=_list_commits_before_plan(caller, state, job, booking.item),
+        commits_before_plan=_list_commits_before_plan(caller, state, spec, booking.item),
         tries_pins=bool(pull and has_failed_with_pins(pull, state)),
         runner_commits=tuple(sorted(list_runner_commits(pull, state))) if pull else (),
         replaceable_heads=_list_replaceable_heads(caller, booking.item),
@@ -128,7 +130,7 @@ def _describe_revert(state: State, issue: IssueId) -> RevertTask | None:
     return replace(task, issues=()) if task else None
 
 
-def _describe_copy(caller: Caller, state: State, issue: IssueId) -> types.CopyJob | None:
+def _describe_copy(caller: Caller, state: State, issue: IssueId) -> types.CopySpec | None:
     """Describe the copy of ``issue``, if runner and readers may still see its source. A resumed attempt may not."""
     task = find_copy_task(issue, state)
     if task is None or task.source.repo not in caller.sees or not may_show_code(state, task.source.repo, issue.repo):
@@ -137,7 +139,7 @@ def _describe_copy(caller: Caller, state: State, issue: IssueId) -> types.CopyJo
     # Only a repetition keeps to the path. One whose order has ended has no approval to go by.
     approved_at = repeated[1].given_at if repeated else (0 if task.source.keeps_to_path else None)
     name = str(state.repositories[task.source.repo].snapshot.name)
-    return types.CopyJob(repository=name, task=task, approved_at=approved_at)
+    return types.CopySpec(repository=name, task=task, approved_at=approved_at)
 
 
 def _describe_hand_over(run: Run) -> tuple[str, str] | None:
@@ -149,10 +151,10 @@ def _describe_hand_over(run: Run) -> tuple[str, str] | None:
 
 
 def _list_commits_before_plan(
-    caller: Caller, state: State, job: types.RunnerJob, issue: IssueId
+    caller: Caller, state: State, spec: types.AttemptSpec, issue: IssueId
 ) -> tuple[tuple[int, str], ...]:
     """List the commits against which the last test of the merge has failed, if it has."""
-    tests = list_finished_tests(IssueId(issue.repo, job.pull_request), state) if job.pull_request else []
+    tests = list_finished_tests(IssueId(issue.repo, spec.pull_request), state) if spec.pull_request else []
     return tuple(row for test in tests[-1:] for row in test.commits_before_plan if row[0] in caller.sees)
 
 

@@ -90,7 +90,7 @@ class PlanCheckout:
                 report.setup = "refused"
                 report.notes.append(f"It is not set up: {error}.")
                 continue
-            if set_up.job.setup_commands or set_up.job.profile.test_commands_for(repository):
+            if set_up.launch_spec.setup_commands or set_up.launch_spec.profile.test_commands_for(repository):
                 report.setup = "not-run"
                 self.set_ups.append(set_up)
             else:
@@ -98,8 +98,8 @@ class PlanCheckout:
                 report.notes.append(f"It has no set-up. {advice}")
 
     async def run_set_up(self, set_up: CloneSetUp) -> None:
-        job = set_up.job
-        report = self.reports[job.repository]
+        launch_spec = set_up.launch_spec
+        report = self.reports[launch_spec.repository]
         try:
             failure = await set_up.run(report.notes)
         except _CLONE_ERRORS as error:
@@ -110,7 +110,7 @@ class PlanCheckout:
             self.folder.save_record()
         report.setup = "failed" if failure else "done"
         if failure:
-            report.notes.append(f"`{failure.label}` failed: {failure.detail}. Its output is in {job.log}")
+            report.notes.append(f"`{failure.label}` failed: {failure.detail}. Its output is in {launch_spec.log}")
             if failure.unreadable:
                 report.notes.append(f"It had no access to {failure.unreadable}.")
 

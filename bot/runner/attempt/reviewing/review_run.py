@@ -8,7 +8,7 @@ from pathlib import Path
 from bot.basics.vocabulary import Language
 from bot.record.proof import MAX_PROOF_ROWS, ModelReview
 from bot.runner.agents.known_secrets import gather_secrets
-from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.attempt.reviewing.agent_files import reset_agent_files
 from bot.runner.attempt.reviewing.asking import ask_until_valid, name_answer_file
@@ -25,7 +25,7 @@ from bot.runner.reading.agent import ReadingAgent
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.set_up import run_set_up
 from bot.runner_api.agent_tools import ContextReport
-from bot.runner_api.runs import RunnerJob
+from bot.runner_api.runs import AttemptSpec
 from bot.system.files import remove_tree
 from bot.text.agent_reports import read_agent_report
 from bot.text.criteria import list_criteria
@@ -33,23 +33,27 @@ from bot.text.criteria import list_criteria
 MAX_DECISION_CHARS = 1_000
 
 
-def hand_to_reviewer(job: LaunchJob, reviewer: AgentLaunchProfile) -> LaunchJob:
-    """Return an author's ``job`` for ``reviewer``: without a token, and without the folder that has the summary."""
+def hand_to_reviewer(launch_spec: LaunchSpec, reviewer: AgentLaunchProfile) -> LaunchSpec:
+    """Return an author's ``launch_spec`` for ``reviewer``: without a token, and without the summary's folder."""
     return replace(
-        job,
+        launch_spec,
         profile=reviewer,
-        folder=job.folder / "review",
+        folder=launch_spec.folder / "review",
         variables={},
-        tokens=tuple(gather_secrets(job.profile, job.environment, job.tokens, job.public_words).values),
+        tokens=tuple(
+            gather_secrets(
+                launch_spec.profile, launch_spec.environment, launch_spec.tokens, launch_spec.public_words
+            ).values
+        ),
     )
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class ReviewJob:
+class ReviewRun:
     """One review of ``commit``, which has the files of ``workspace``."""
 
     parts: RunnerParts
-    job: RunnerJob
+    spec: AttemptSpec
     reviewer: AgentLaunchProfile
     workspace: Workspace
     commit: str
@@ -65,56 +69,56 @@ class ReviewJob:
         """Return the review, with verified places. Raises NotReviewed, CannotStart, Outage and OSError."""
         workspace = self.workspace
         surroundings = self.passed.surroundings
-        change = await read_change(self._git, workspace, self.commit, is_joint=bool(self.job.joint))
-        base = BaseCommit(self.job.repository, workspace.remote, workspace.base, workspace.base_commit)
+        change = await read_change(self._git, workspace, self.commit, is_joint=bool(self.spec.joint))
+        base = BaseCommit(self.spec.repository, workspace.remote, workspace.base, workspace.base_commit)
         base = await withhold_secret_variables(
             self.parts, base, workspace.head_commit, surroundings.siblings, self.reviewer
         )
         copy = await copy_without_message(self._git, self.commit)
-        target = CheckoutTarget(name_test_checkout(self.job.number), workspace.branch, copy, base)
-        files = self.parts.folder.get_issue_files(self.job.item)
+        target = CheckoutTarget(name_test_checkout(self.spec.number), workspace.branch, copy, base)
+        files = self.parts.folder.get_issue_files(self.spec.item)
         tester = CommitTester(self.parts, files, files.log)
-        async with tester.check_out(target, surroundings) as (checkout, set_up_job):
-            launch_job = hand_to_reviewer(set_up_job, self.reviewer)
-            set_up = await run_set_up(set_up_job, surroundings)
+        async with tester.check_out(target, surroundings) as (checkout, set_up_spec):
+            launch_spec = hand_to_reviewer(set_up_spec, self.reviewer)
+            set_up = await run_set_up(set_up_spec, surroundings)
             reset_files = await reset_agent_files(checkout)
-            _write_diff(launch_job.workspace / DIFF_FILE, launch_job.secrets.mask(change.diff))
+            _write_diff(launch_spec.workspace / DIFF_FILE, launch_spec.secrets.mask(change.diff))
             material = replace(
-                self._gather_material(change, set_up_job),
+                self._gather_material(change, set_up_spec),
                 is_set_up=set_up.first_failure is None,
                 reset_files=reset_files[:MAX_PROOF_ROWS],
             )
             return await ask_until_valid(
                 agent,
-                launch_job,
+                launch_spec,
                 task=render_review_prompt(material),
                 answer_file=material.answer_file,
                 criteria=material.criteria,
                 count_lines=partial(count_lines, self._git, change),
             )
 
-    def _gather_material(self, change: ReviewedChange, set_up_job: LaunchJob) -> ReviewMaterial:
+    def _gather_material(self, change: ReviewedChange, set_up_spec: LaunchSpec) -> ReviewMaterial:
         return ReviewMaterial(
-            item=self.job.item,
+            item=self.spec.item,
             context=self.context,
-            criteria=list_criteria(self.job.title, self.context.get("text") or "")[:MAX_PROOF_ROWS],
+            criteria=list_criteria(self.spec.title, self.context.get("text") or "")[:MAX_PROOF_ROWS],
             diff=change.diff,
             start=change.start,
-            tests="; ".join(set_up_job.describe_test_commands()),
+            tests="; ".join(set_up_spec.describe_test_commands()),
             proof=self.passed.proof,
             passing_output="\n".join(run.output for run in self.passed.judgement.run.commands if run.has_passed),
-            decisions=[set_up_job.secrets.mask(decision)[:MAX_DECISION_CHARS] for decision in self._list_decisions()],
+            decisions=[set_up_spec.secrets.mask(decision)[:MAX_DECISION_CHARS] for decision in self._list_decisions()],
             siblings=self.passed.surroundings.describe_for_agent(),
             first_review=self.first_review,
             answer_file=name_answer_file(),
-            language=Language(self.job.language),
+            language=Language(self.spec.language),
         )
 
     def _list_decisions(self) -> list[str]:
         """List what the author has decided for this issue. The summary of a repair repeats what still holds."""
-        report = self.parts.get_agent_summary(self.job).read_report(self.job.repair_number)
-        covers_all = not self.job.repair_number or (
-            bool(report.summary or report.decisions) and not self.job.is_persons_pull
+        report = self.parts.get_agent_summary(self.spec).read_report(self.spec.repair_number)
+        covers_all = not self.spec.repair_number or (
+            bool(report.summary or report.decisions) and not self.spec.is_persons_pull
         )
         own_work = () if covers_all else self.context.get("own_work", ())
         reports = [*(read_agent_report(entry.get("text") or "") for entry in own_work), report]
