@@ -20,7 +20,7 @@ from bot.features.oversight.awareness.needs import describe_entry
 from bot.features.oversight.awareness.stage.outlook import PLAN_OUTLOOKS
 from bot.features.oversight.review.plan_command import PlanShown
 from bot.features.oversight.review.verdict_rendering import VERDICT_CHECK_NAME
-from bot.features.pulls.merging.findings.listing import MergeScope, list_findings, pin_known_pulls
+from bot.features.pulls.merging.findings.listing import MergeScope, build_known_requested_pulls, list_findings
 from bot.features.pulls.merging.findings.warnings import word_warnings
 from bot.features.pulls.merging.request.arguments import JudgeChecks, ListMerge
 from bot.features.pulls.merging.request.selection import find_open_pulls
@@ -94,7 +94,7 @@ def fetch_findings(night):
     audience = view(night)
     send = night.log_calls.ports.github.send
     listing, prediction = night.run(fetch_judged_listing(night.get_item_id(night.plan), audience, send))
-    pulls = pin_known_pulls(prediction.listed, audience, prediction.reaches)
+    pulls = build_known_requested_pulls(prediction.listed, audience, prediction.reaches)
     scope = MergeScope(pulls, listing.observed, listing.comments)
     return list_findings(scope, audience)
 

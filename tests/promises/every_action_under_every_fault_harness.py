@@ -29,7 +29,7 @@ from bot.features.plans.drafts.section import SectionWritePlan
 from bot.features.plans.native.facts import MirrorLink
 from bot.features.plans.plan_lines.facts import EditLines
 from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
-from bot.features.plans.rollup.pin import PinEnd, PinPlan
+from bot.features.plans.rollup.comment_pin import CommentPinEnd, CommentPinWriteInput
 from bot.features.pulls.branches.closing import CloseMerged
 from bot.features.pulls.checks.facts import HEAD_CHECK as DEPENDENCIES_CHECK
 from bot.features.pulls.checks.facts import QUEUE_CHECK, TESTS_CHECK, VERDICT_CHECK
@@ -304,18 +304,18 @@ def relations(stage: ActionHarness) -> int:
 
 
 def pinned_links(stage: ActionHarness) -> WriteTask:
-    return links(stage, text=TEXT, plan=PinPlan(True))
+    return links(stage, text=TEXT, plan=CommentPinWriteInput(True))
 
 
 def links_pinned_late(stage: ActionHarness) -> WriteTask:
     """They stood before anybody pinned them, as a proposal did."""
-    return links(stage, text=TEXT, comment=older_links(stage), plan=PinPlan(True))
+    return links(stage, text=TEXT, comment=older_links(stage), plan=CommentPinWriteInput(True))
 
 
 def pinned_links_anew(stage: ActionHarness) -> WriteTask:
-    done = stage.do(links(stage, text=OLDER, plan=PinPlan(True))).result
+    done = stage.do(links(stage, text=OLDER, plan=CommentPinWriteInput(True))).result
     assert isinstance(done, WritePerformed)
-    plan = PinPlan(True, PinEnd.PINNED)
+    plan = CommentPinWriteInput(True, CommentPinEnd.PINNED)
     return links(stage, text=TEXT, comment=done.comment, plan=plan, anew=True)
 
 

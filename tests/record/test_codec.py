@@ -20,7 +20,7 @@ from bot.basics.errors import BrokenInvariant
 from bot.basics.vocabulary import CommentId, Index, Instant, IssueId, ReplicaId, RepoId, Term, TextId
 from bot.features.plans.drafts.facts import DraftEditedByPerson, ProposalSeen, SectionEnd, SectionEnded
 from bot.features.plans.native.facts import MirrorEnded
-from bot.features.plans.rollup.pin import PinEnd, PinEnded
+from bot.features.plans.rollup.comment_pin import CommentPinEnd, CommentPinEnded
 from bot.record import codec, upcasters
 from bot.record import kind as kinds
 from bot.record.action import React, Reaction
@@ -111,7 +111,7 @@ def test_feature_specific_fields_of_old_entries_decode_as_details() -> None:
     decided = codec.from_bytes("decided", (GOLDEN / "decided.before-8.json").read_bytes())
 
     assert done.details == Details(
-        MirrorEnded(MirrorEnd.MADE), PinEnded(PinEnd.PINNED), SectionEnded(SectionEnd.WRITTEN)
+        MirrorEnded(MirrorEnd.MADE), CommentPinEnded(CommentPinEnd.PINNED), SectionEnded(SectionEnd.WRITTEN)
     )
     assert decided.observed.details == Details(
         RelationPresenceSeen(True),

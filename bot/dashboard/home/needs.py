@@ -179,10 +179,11 @@ def _describe_merge_request(pull: IssueId, viewer: Viewer) -> MergeRow | None:
     found = find_request_to_show(pull, state)
     if found is None:
         return None
-    request, pinned = found
+    request, requested = found
     return MergeRow(
         by=request.by.login,
-        stage=pinned.stage.value,
-        words=str(describe_stage(pinned, viewer.audience, state.policy.language)),
-        needs_nobody=pinned.stage is MergeStage.WAITING and (not pinned.note or pinned.note.cause in _CAUSES_THAT_PASS),
+        stage=requested.stage.value,
+        words=str(describe_stage(requested, viewer.audience, state.policy.language)),
+        needs_nobody=requested.stage is MergeStage.WAITING
+        and (not requested.note or requested.note.cause in _CAUSES_THAT_PASS),
     )

@@ -85,7 +85,7 @@ def _find_pulls_being_merged(plan: PlanPresenter) -> set[IssueId]:
     request = MERGE_REQUESTS.of(plan.audience.state).get(plan.master)
     if request is None:
         return set()
-    return {pinned.pull for pinned in request.waiting_pulls}
+    return {requested.pull for requested in request.waiting_pulls}
 
 
 def _assess_plan_risk(

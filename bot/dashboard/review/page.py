@@ -31,7 +31,12 @@ from bot.features.oversight.review.data import Review, UnchangedIssue
 from bot.features.oversight.review.groups import name_equal_diffs
 from bot.features.oversight.review.issue_review import list_verdicts
 from bot.features.oversight.review.pin_review import describe_pins
-from bot.features.pulls.merging.findings.listing import MergeScope, foresee_scope, list_warnings, pin_known_pulls
+from bot.features.pulls.merging.findings.listing import (
+    MergeScope,
+    build_known_requested_pulls,
+    foresee_scope,
+    list_warnings,
+)
 from bot.features.pulls.merging.pins.rehearsal_texts import (
     PinReader,
 )
@@ -85,7 +90,7 @@ async def _show_review(viewer: Viewer, request: Request) -> ReviewPage:
         listing, prediction = judged
         for pull, remote in listing.pulls.items():
             parts.get_shared(DiffFetcher).forget_other_head(pull, remote.head_commit)
-        pulls = pin_known_pulls(prediction.listed, audience, prediction.reaches)
+        pulls = build_known_requested_pulls(prediction.listed, audience, prediction.reaches)
         scope = MergeScope(pulls, listing.observed, listing.comments)
         review = describe_review(
             plan,

@@ -26,7 +26,7 @@ def audit_deeds(evidence: Evidence, discrepancies: Discrepancies) -> int:
     for name in book.receipts.keys() - book.deeds.keys():
         discrepancies.wrong(f"there is a receipt for {name}, which nobody decided")
     _comments(evidence, discrepancies)
-    _pins(evidence, discrepancies)
+    _comment_pins(evidence, discrepancies)
     _reactions(evidence, discrepancies)
     _labels(evidence, discrepancies)
     _work(evidence, discrepancies)
@@ -120,7 +120,7 @@ def _comments(evidence: Evidence, discrepancies: Discrepancies) -> None:
             discrepancies.wrong(f"the {_KEPT[what]} that {where} shows is not that of the last receipt")
 
 
-def _pins(evidence: Evidence, discrepancies: Discrepancies) -> None:
+def _comment_pins(evidence: Evidence, discrepancies: Discrepancies) -> None:
     """Check that the App has pinned roll-ups only."""
     for number in sorted(evidence.journal.pins):
         comment = evidence.journal.comments.get(number)

@@ -36,7 +36,7 @@ _MARKER = re.compile(r"\n*<!-- ecos:[^>]*-->\s*")
 def project(evidence: Evidence, journal: Path) -> Projection:
     """``journal``: names each comment by its author, since ids differ between runs."""
     view = _View(evidence, dict(_comment_names(journal, evidence.scene.bot)))
-    kinds = (_links, _states, _labels, _natives, _comments, _bodies, _pins, _felt, _checks)
+    kinds = (_links, _states, _labels, _natives, _comments, _bodies, _comment_pins, _felt, _checks)
     return Counter(sentence for kind in kinds for sentence in kind(view))
 
 
@@ -197,7 +197,7 @@ def _bodies(view: _View) -> Iterator[str]:
                 yield f"section in {view.item(place)}: {_lines(section)}"
 
 
-def _pins(view: _View) -> Iterator[str]:
+def _comment_pins(view: _View) -> Iterator[str]:
     for place, comment in view.evidence.journal.pinned.items():
         if not view.gone(place):
             yield f"pinned on {view.item(place)}: {'ours' if comment in view.evidence.journal.comments else 'a person'}"

@@ -61,10 +61,10 @@ def find_untaken_job(pull: IssueId, state: State) -> JobWait | None:
 def add_pulls_held_behind(held: set[IssueId], state: State) -> set[IssueId]:
     """Return ``held`` with the pull requests whose requested merges wait for one of them, directly or not."""
     awaited_by_pull = {
-        pinned.pull: pinned.note.items
+        requested.pull: requested.note.items
         for request in MERGE_REQUESTS.of(state).values()
-        for pinned in request.waiting_pulls
-        if pinned.note and pinned.note.cause in WAITS_FOR_OTHER_PULLS
+        for requested in request.waiting_pulls
+        if requested.note and requested.note.cause in WAITS_FOR_OTHER_PULLS
     }
     while behind := {pull for pull, awaited in awaited_by_pull.items() if held.intersection(awaited)} - held:
         held = held | behind
@@ -77,5 +77,5 @@ def list_pulls_without_runner(state: State) -> set[IssueId]:
 
 
 def is_waiting_only_for_runner(request: MergeRequest, state: State) -> bool:
-    waiting = {pinned.pull for pinned in request.waiting_pulls}
+    waiting = {requested.pull for requested in request.waiting_pulls}
     return bool(waiting) and waiting <= list_pulls_without_runner(state)

@@ -114,9 +114,9 @@ def is_held_by_library_branch(pull: IssueId, state: State) -> bool:
         for needed in list_built_on(pull, state)
     )
     return is_unsettled and not any(
-        pinned.pull == pull and request.waives_ci(pinned)
+        requested.pull == pull and request.waives_ci(requested)
         for request in MERGE_REQUESTS.of(state).values()
-        for pinned in request.waiting_pulls
+        for requested in request.waiting_pulls
     )
 
 
@@ -124,8 +124,8 @@ def has_unread_landing(item: IssueId, state: State, since: Instant = Instant(0))
     """Return whether ecos has yet to read where a merge of the request for ``item`` has landed after ``since``."""
     request = MERGE_REQUESTS.of(state).get(item)
     return request is not None and any(
-        (landing := LANDINGS.of(state).get(pinned.pull))
+        (landing := LANDINGS.of(state).get(requested.pull))
         and landing.at > since
-        and get_branch_health(pinned.pull, state) is BranchHealth.UNREAD
-        for pinned in request.pulls
+        and get_branch_health(requested.pull, state) is BranchHealth.UNREAD
+        for requested in request.pulls
     )

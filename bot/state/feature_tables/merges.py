@@ -281,8 +281,8 @@ class LibraryPin(Record):
     """Whether only another library requires the package, so that the repository has no pin of its own."""
 
 
-class PinnedPull(Record):
-    """A pull request in a request to merge, pinned to the commit and base branch that the requester could see."""
+class RequestedPull(Record):
+    """A pull request in a request to merge, with the head commit and base branch that the requester could see."""
 
     # The names are short, since one entry of the log must have room for three lists of 200 pull requests.
     pull: IssueId
@@ -363,7 +363,7 @@ class MergeRequest(Record):
     """The person who wrote the request."""
     at: Instant
     """When the request was written."""
-    pulls: tuple[PinnedPull, ...]
+    pulls: tuple[RequestedPull, ...]
     """The pull requests, in the order in which they are to be merged."""
     despite_checks: bool = False
     """Whether to merge without GitHub's checks, and without ecos's tests."""
@@ -386,28 +386,28 @@ class MergeRequest(Record):
         return Instant(self.informed_at // 1_000 * 1_000)
 
     @property
-    def waiting_pulls(self) -> tuple[PinnedPull, ...]:
+    def waiting_pulls(self) -> tuple[RequestedPull, ...]:
         """The pull requests of the request that still wait to be merged."""
-        return tuple(pinned for pinned in self.pulls if pinned.stage is MergeStage.WAITING)
+        return tuple(requested for requested in self.pulls if requested.stage is MergeStage.WAITING)
 
-    def waives_ci(self, pinned: PinnedPull) -> bool:
+    def waives_ci(self, requested: RequestedPull) -> bool:
         """Return whether one of its pull requests is merged without those checks of GitHub that no rule requires."""
-        return self.without_ci or self.skips_tests(pinned)
+        return self.without_ci or self.skips_tests(requested)
 
-    def skips_tests(self, pinned: PinnedPull) -> bool:
+    def skips_tests(self, requested: RequestedPull) -> bool:
         """Return whether one of its pull requests is merged without ecos's own tests."""
-        return self.despite_checks or pinned.despite_checks
+        return self.despite_checks or requested.despite_checks
 
 
 MERGE_REQUESTS = FeatureTable("merge-requests", IssueId, MergeRequest, whole=True)
 """The last request to merge for each plan or pull request."""
 
 
-def _group_by_pull(requests: Mapping[IssueId, MergeRequest]) -> dict[IssueId, list[tuple[MergeRequest, PinnedPull]]]:
-    groups: dict[IssueId, list[tuple[MergeRequest, PinnedPull]]] = {}
+def _group_by_pull(requests: Mapping[IssueId, MergeRequest]) -> dict[IssueId, list[tuple[MergeRequest, RequestedPull]]]:
+    groups: dict[IssueId, list[tuple[MergeRequest, RequestedPull]]] = {}
     for request in requests.values():
-        for pinned in request.pulls:
-            groups.setdefault(pinned.pull, []).append((request, pinned))
+        for requested in request.pulls:
+            groups.setdefault(requested.pull, []).append((request, requested))
     return groups
 
 
@@ -417,28 +417,28 @@ _map_requests_by_pull = derive_once(MERGE_REQUESTS, _group_by_pull)
 def list_pulls_awaiting_merge(state: State) -> set[IssueId]:
     """Return the pull requests that a request is waiting to merge. A push to one of them would end that wait."""
     requests = MERGE_REQUESTS.of(state).values()
-    return {pinned.pull for request in requests for pinned in request.waiting_pulls}
+    return {requested.pull for request in requests for requested in request.waiting_pulls}
 
 
 def is_awaiting_merge(pull: IssueId, state: State) -> bool:
-    return any(pinned.stage is MergeStage.WAITING for _, pinned in _map_requests_by_pull(state).get(pull, ()))
+    return any(requested.stage is MergeStage.WAITING for _, requested in _map_requests_by_pull(state).get(pull, ()))
 
 
-def find_merge_request(pull: IssueId, state: State) -> tuple[MergeRequest, PinnedPull] | None:
-    """Return the request that waits to merge ``pull``, or else the last request for it, with its ``PinnedPull``.
+def find_merge_request(pull: IssueId, state: State) -> tuple[MergeRequest, RequestedPull] | None:
+    """Return the request that waits to merge ``pull``, or else the last request for it, with its ``RequestedPull``.
 
     The result is None if there is no request, or if the last one was cancelled. A stop is reported as it is now.
     """
     candidates = _map_requests_by_pull(state).get(pull)
     if not candidates:
         return None
-    request, pinned = max(candidates, key=lambda pair: (pair[1].stage is MergeStage.WAITING, pair[0].entry))
-    if pinned.stage is MergeStage.CANCELLED:
+    request, requested = max(candidates, key=lambda pair: (pair[1].stage is MergeStage.WAITING, pair[0].entry))
+    if requested.stage is MergeStage.CANCELLED:
         return None
-    return request, drop_outdated_stop(pinned, request, state)
+    return request, drop_outdated_stop(requested, request, state)
 
 
-def find_request_to_show(pull: IssueId, state: State) -> tuple[MergeRequest, PinnedPull] | None:
+def find_request_to_show(pull: IssueId, state: State) -> tuple[MergeRequest, RequestedPull] | None:
     """Return what ``find_merge_request`` does, unless a push came after the stop, and so has ended its cause."""
     found = find_merge_request(pull, state)
     if found is None or found[1].stage is not MergeStage.NEW_COMMIT:
@@ -447,17 +447,21 @@ def find_request_to_show(pull: IssueId, state: State) -> tuple[MergeRequest, Pin
     return found if was_stopped_by_push else None
 
 
-def drop_outdated_stop(pinned: PinnedPull, request: MergeRequest, state: State) -> PinnedPull:
-    """Return ``pinned`` with its stop as it is now. All views of an ended request show this.
+def drop_outdated_stop(requested: RequestedPull, request: MergeRequest, state: State) -> RequestedPull:
+    """Return ``requested`` with its stop as it is now. All views of an ended request show this.
 
     After a push, the stage is ``NEW_COMMIT``. If the cause is gone, the stage stays, and the result ``is_mended``.
     """
-    if not pinned.has_stopped or pinned.stage is MergeStage.CANCELLED:
-        return pinned
+    if not requested.has_stopped or requested.stage is MergeStage.CANCELLED:
+        return requested
     # A request reads the head from GitHub, and so may know a newer one than the state.
-    is_state_older = 0 < state.head_reported_at.get(pinned.pull, 0) < request.at
-    if state.head_commits.get(pinned.pull, pinned.head) != pinned.head and not is_state_older:
-        return replace(pinned, stage=MergeStage.NEW_COMMIT, note=None, recheck=None)
-    if pinned.recheck is None:
-        return pinned
-    return replace(pinned, stage=pinned.stage if pinned.is_mended else pinned.recheck.stage, note=pinned.recheck.note)
+    is_state_older = 0 < state.head_reported_at.get(requested.pull, 0) < request.at
+    if state.head_commits.get(requested.pull, requested.head) != requested.head and not is_state_older:
+        return replace(requested, stage=MergeStage.NEW_COMMIT, note=None, recheck=None)
+    if requested.recheck is None:
+        return requested
+    return replace(
+        requested,
+        stage=requested.stage if requested.is_mended else requested.recheck.stage,
+        note=requested.recheck.note,
+    )

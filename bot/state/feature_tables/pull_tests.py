@@ -162,9 +162,9 @@ def find_pin_obstacle(pull: IssueId, head: str, state: State) -> PinObstacle | N
     if obstacle is None or obstacle.head != head or not list_stand_ins(pull, head, state):
         return None
     is_asked_again = any(
-        request.entry > obstacle.entry and pinned.pull == pull
+        request.entry > obstacle.entry and requested.pull == pull
         for request in MERGE_REQUESTS.of(state).values()
-        for pinned in request.waiting_pulls
+        for requested in request.waiting_pulls
     )
     return None if is_asked_again else obstacle
 

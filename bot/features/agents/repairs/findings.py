@@ -6,7 +6,7 @@ from bot.api.attributed_text import TextOrigin
 from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, Language, RepoId
 from bot.features.pulls.merging.findings.listing import MergeScope, PlanObjection, list_findings
-from bot.features.pulls.merging.predicting.prediction import pin_stored_pull
+from bot.features.pulls.merging.predicting.prediction import foresee_requested_pull
 from bot.findings.finding import Finding
 from bot.findings.kinds import FindingKind
 from bot.findings.stored import drop_outdated_objections
@@ -34,8 +34,8 @@ def list_quoted_repos(finding: Finding, pull: IssueId) -> tuple[RepoId, ...]:
 def select_findings(item: IssueId, pull: IssueId, audience: Audience, *, is_for_whole_pull: bool) -> Iterator[Finding]:
     """Yield the current findings about ``pull`` that concern a repair for ``item``."""
     state = audience.state
-    pinned = pin_stored_pull(pull, audience)
-    findings = drop_outdated_objections(list_findings(MergeScope([pinned]), audience), pull, pinned.head, state)
+    requested = foresee_requested_pull(pull, audience)
+    findings = drop_outdated_objections(list_findings(MergeScope([requested]), audience), pull, requested.head, state)
     for finding in findings:
         if isinstance(finding, PlanObjection):
             narrowed = _narrow_to_repository(finding, pull.repo, state)

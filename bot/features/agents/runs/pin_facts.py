@@ -7,7 +7,7 @@ from bot.basics.vocabulary import Index, Instant, IssueId, PinStage
 from bot.features.agents.claims.of_repairs.facts import RepairNoted
 from bot.features.agents.runs.joint_rules import build_retest_request
 from bot.features.agents.runs.retired_kinds import PushAnnounced
-from bot.features.pulls.merging.request.facts import MergeStepDue, find_pinned_pull
+from bot.features.pulls.merging.request.facts import MergeStepDue, find_requested_pull
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
@@ -83,8 +83,8 @@ def decide_test_report(inbound: Inbound, situation: Situation) -> Decision:
             return Decision((UndeliveredResultChanged(issue, result), TerminalCommandAnswered(())))
         case AnnouncedPushFound(issue, pull) if found := UNDELIVERED_RESULTS.of(state).get(issue):
             return Decision(tuple(deliver_result(issue, pull, found, state)))
-        case MergeStepDue(item, at, pull, merges_base=True) if pinned := find_pinned_pull(item, at, pull, state):
-            parent = inbound.old_head or pinned.head
+        case MergeStepDue(item, at, pull, merges_base=True) if requested := find_requested_pull(item, at, pull, state):
+            parent = inbound.old_head or requested.head
             return Decision(tuple(_keep_requests_open(pull, parent, inbound.new_head, state)))
         case _:
             return EMPTY_DECISION

@@ -483,8 +483,8 @@ def _describe_obstructed_pull(
     texts = TEXTS[language]
     item = audience.render_item_link(pull) + audience.render_title(pull)
     if merge := find_request_to_show(pull, audience.state):
-        request, pinned = merge
-        return texts.merge(item=item, by=request.by.login, stopped=pinned.has_stopped, words=words, address=address)
+        request, requested = merge
+        return texts.merge(item=item, by=request.by.login, stopped=requested.has_stopped, words=words, address=address)
     return texts.pull_line(item=item, words=words, address=address)
 
 
@@ -498,11 +498,11 @@ def _describe_review(pull: IssueId, address: Markdown, audience: Audience, langu
         doubtful = count_doubtful_issues([pull], audience)
         has_issue = bool(list_issues_worked_on(pull, audience.state, with_inferred=True))
         return texts.review(item=item, approved=approved, doubtful=doubtful, has_issue=has_issue, address=address)
-    request, pinned = merge
-    stage_text = describe_stage(pinned, audience, language)
-    if pinned.is_mended:
+    request, requested = merge
+    stage_text = describe_stage(requested, audience, language)
+    if requested.is_mended:
         return texts.pull_line(item=item, words=stage_text, address=address)
-    return texts.merge(item=item, by=request.by.login, stopped=pinned.has_stopped, words=stage_text, address=address)
+    return texts.merge(item=item, by=request.by.login, stopped=requested.has_stopped, words=stage_text, address=address)
 
 
 def _build_review_key(pull: IssueId, state: State) -> str:
@@ -511,8 +511,8 @@ def _build_review_key(pull: IssueId, state: State) -> str:
     The key changes when a merge has stopped, and when a repair follows, since each needs the user again.
     """
     match find_merge_request(pull, state):
-        case request, pinned if pinned.has_stopped:
-            return _build_entry_key(NeedKind.REVIEW, pull, request.entry, pinned.stage)
+        case request, requested if requested.has_stopped:
+            return _build_entry_key(NeedKind.REVIEW, pull, request.entry, requested.stage)
         case _:
             return _build_entry_key(NeedKind.REVIEW, pull)
 

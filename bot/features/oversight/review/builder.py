@@ -296,9 +296,9 @@ def _describe_merge_request(
     merge = find_request_to_show(pull, audience.state)
     if merge is None:
         return None
-    request, pinned = merge
-    words = strip_markdown(describe_stage(pinned, audience, language), keeps_backticks=keeps_backticks)
-    return MergeProgress(by=request.by.login, stage=pinned.stage, words=words)
+    request, requested = merge
+    words = strip_markdown(describe_stage(requested, audience, language), keeps_backticks=keeps_backticks)
+    return MergeProgress(by=request.by.login, stage=requested.stage, words=words)
 
 
 def _describe_pin_commit(result: CommitResult) -> PinCommit:

@@ -8,9 +8,9 @@ from bot.features.oversight.review.data import PinProgress
 from bot.features.pulls.checks.rendering import find_head_commit
 from bot.features.pulls.merging.pins.pin_texts import announce_pins, describe_pin_stage
 from bot.features.pulls.merging.pins.rehearsal_texts import PinReader, list_pin_side_effects
-from bot.features.pulls.merging.predicting.prediction import pin_stored_pulls
+from bot.features.pulls.merging.predicting.prediction import foresee_requested_pulls
 from bot.orchestrator.say.audience import Audience
-from bot.state.feature_tables.merges import MergeStage, PinnedPull, find_merge_request
+from bot.state.feature_tables.merges import MergeStage, RequestedPull, find_merge_request
 from bot.state.feature_tables.pull_tests import find_pin_stage
 from bot.text.markdown.strip import strip_markdown
 
@@ -24,12 +24,12 @@ def describe_pins(
     stage = find_pin_stage(pull, head, audience.state)
     if stage is None:
         return None
-    pinned = foresee_pins(pull, listed if pull in listed else [pull], audience)
+    requested = foresee_pins(pull, listed if pull in listed else [pull], audience)
     if words := describe_pin_stage(pull, head, audience, reader.language):
         sentences = f"{audience.render_short_name(pull)} {words}"
     else:
-        sentences = announce_pins(pinned, reader)
-    side_effects = list_pin_side_effects(pinned, reader, in_full=True)
+        sentences = announce_pins(requested, reader)
+    side_effects = list_pin_side_effects(requested, reader, in_full=True)
     return PinProgress(
         stage=stage,
         words=strip_markdown(sentences, keeps_backticks=keeps_backticks),
@@ -37,15 +37,15 @@ def describe_pins(
             replace(side_effect, words=strip_markdown(side_effect.words, keeps_backticks=keeps_backticks))
             for side_effect in side_effects
         ),
-        changes=pinned.rehearsal.changes if pinned.rehearsal and reader.may_see_names(pull) else (),
+        changes=requested.rehearsal.changes if requested.rehearsal and reader.may_see_names(pull) else (),
     )
 
 
-def foresee_pins(pull: IssueId, listed: Sequence[IssueId], audience: Audience) -> PinnedPull:
+def foresee_pins(pull: IssueId, listed: Sequence[IssueId], audience: Audience) -> RequestedPull:
     """Return ``pull`` with its newest rehearsal, and with the choice of its waiting request, or else of a bare one."""
-    pinned = pin_stored_pulls(listed, audience)[listed.index(pull)]
+    foreseen = foresee_requested_pulls(listed, audience)[listed.index(pull)]
     if merge := find_merge_request(pull, audience.state):
         _, requested = merge
         if requested.stage is MergeStage.WAITING:
-            return replace(requested, rehearsal=pinned.rehearsal)
-    return pinned
+            return replace(requested, rehearsal=foreseen.rehearsal)
+    return foreseen

@@ -66,7 +66,7 @@ from bot.state.cycles import ItemPath
 from bot.state.feature_tables.branches import is_on_side_branch
 from bot.state.feature_tables.deliveries import list_pull_deliveries
 from bot.state.feature_tables.merge_tests import MERGE_TEST_REGISTRATIONS, list_finished_tests
-from bot.state.feature_tables.merges import MergeCause, MergeStage, PinnedPull, find_merge_request
+from bot.state.feature_tables.merges import MergeCause, MergeStage, RequestedPull, find_merge_request
 from bot.state.views import get_issue_ref
 from bot.text.mentions import ItemMention
 from bot.text.templates import Markdown, MessageTemplates
@@ -200,9 +200,9 @@ def _render_merge_sequence(message: PlanShown, audience: Audience) -> str:
         return str(merged or (say.plan_reverted(name=name) if is_reverted else say.plan_empty(name=name)))
     requested = _list_requested_pulls(sequence.free, audience)
     waits = {
-        pinned.pull: describe_stage(pinned, audience, audience.language)
-        for pinned in requested
-        if pinned.note is None or pinned.note.cause is not MergeCause.TURN  # The order shows that one.
+        requested_pull.pull: describe_stage(requested_pull, audience, audience.language)
+        for requested_pull in requested
+        if requested_pull.note is None or requested_pull.note.cause is not MergeCause.TURN  # The order shows that one.
     }
     shortened = shorten_failing_stops(message.item, prediction, audience)
     explained = replace(explained, remarks=explained.remarks | shortened | waits)
@@ -264,13 +264,13 @@ def _list_pin_rows(listed: Sequence[IssueId], audience: Audience) -> list[str]:
     return [f"* {audience.render_item_link(pull)} · {words}" for pull, words in pins.items() if words]
 
 
-def _list_requested_pulls(steps: Sequence[MergeStep], audience: Audience) -> list[PinnedPull]:
+def _list_requested_pulls(steps: Sequence[MergeStep], audience: Audience) -> list[RequestedPull]:
     """List the pull requests of ``steps`` that a request is waiting to merge."""
     merges = (find_merge_request(step.item, audience.state) for step in steps)
-    return [pinned for _, pinned in filter(None, merges) if pinned.stage is MergeStage.WAITING]
+    return [requested for _, requested in filter(None, merges) if requested.stage is MergeStage.WAITING]
 
 
-def _render_foot(requested: Sequence[PinnedPull], audience: Audience) -> str:
+def _render_foot(requested: Sequence[RequestedPull], audience: Audience) -> str:
     """Name the requests to merge that stand, or else tell a reader on the terminal how to make one."""
     say = TEXTS[audience.language]
     sentences = (
@@ -279,7 +279,7 @@ def _render_foot(requested: Sequence[PinnedPull], audience: Audience) -> str:
             name=str(get_issue_ref(audience.state, item)),
             is_comment=audience.where is not None,
         )
-        for item in dict.fromkeys(find_requested_item(pinned.pull, audience) for pinned in requested)
+        for item in dict.fromkeys(find_requested_item(requested_pull.pull, audience) for requested_pull in requested)
     )
     return " ".join(sentences) or (say.plan_foot() if audience.where is None else "")
 

@@ -3,7 +3,12 @@
 from copy import replace
 
 from bot.basics.vocabulary import Instant
-from bot.features.plans.rollup.pin import PinEnded, PinOutcome, PinPlan, pin_comment_if_needed
+from bot.features.plans.rollup.comment_pin import (
+    CommentPinEnded,
+    CommentPinOutcome,
+    CommentPinWriteInput,
+    pin_comment_if_needed,
+)
 from bot.features.plans.rollup.suggestions import SuggestionsShown
 from bot.github.writes.classify import RetryLater
 from bot.github.writes.maintained_comment import update_maintained_comment
@@ -17,7 +22,7 @@ from bot.state.feature_tables.suggestions import Suggestions
 ROLL_UP_ASPECT = Aspect("links")
 
 
-class RollUpWriteInput(PinPlan):
+class RollUpWriteInput(CommentPinWriteInput):
     """What a write of the roll-up needs to know in order to pin it, and to record which suggestions it shows."""
 
     listed: Suggestions = ()
@@ -26,10 +31,10 @@ class RollUpWriteInput(PinPlan):
 
 async def write_roll_up(task: WriteTask) -> WriteResult:
     """Bring the roll-up comment on GitHub up to date, and then pin it if that is wanted."""
-    return await update_maintained_comment(task, _pin_after_write)
+    return await update_maintained_comment(task, _pin_comment_after_write)
 
 
-async def _pin_after_write(task: WriteTask, result: WriteResult, own_comments: Found) -> WriteResult:
+async def _pin_comment_after_write(task: WriteTask, result: WriteResult, own_comments: Found) -> WriteResult:
     """Pin the comment that was just written, and add the outcome of that to ``result``.
 
     If pinning must wait, the retry finds the comment before it writes.
@@ -41,8 +46,8 @@ async def _pin_after_write(task: WriteTask, result: WriteResult, own_comments: F
         case RetryLater(uncertain=uncertain):
             postponement = replace(pinning, uncertain=uncertain or not result.already)
             return classify_failure_with_quiet_period(task, postponement)
-        case PinOutcome(end, refusal):
-            details = Details() if end is None else Details(PinEnded(end))
+        case CommentPinOutcome(end, refusal):
+            details = Details() if end is None else Details(CommentPinEnded(end))
             return replace(result, details=details | _record_suggestions(task, own_comments.at), refusal=refusal)
 
 

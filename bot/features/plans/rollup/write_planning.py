@@ -6,8 +6,8 @@ from functools import partial
 
 from bot.basics.vocabulary import HOUR, Duration, Instant, IssueId, ItemKind, RepoId, Visibility
 from bot.features.plans.rollup.comment import ROLL_UP_ASPECT, RollUpWriteInput
+from bot.features.plans.rollup.comment_pin import CommentPinEnded
 from bot.features.plans.rollup.layout import render_roll_up
-from bot.features.plans.rollup.pin import PinEnded
 from bot.features.plans.rollup.suggestions import SuggestionsShown, list_suggestions_in_text
 from bot.features.plans.rollup.texts import TEXTS
 from bot.github.writes.marker import hash_text
@@ -53,11 +53,11 @@ def prepare_roll_up_task(task: WriteTask, action: RefreshItemAspect, audience: A
     render = choose_roll_up_renderer(action.item, audience)
     text = (_render_if_unchanged(action.item, audience.state, render) or render(None)) if render else None
     named_repos = {*task.names, *(own_comment.names if own_comment else ())}
-    last_pin = own_comment.details.get(PinEnded) if own_comment else None
+    last_comment_pin = own_comment.details.get(CommentPinEnded) if own_comment else None
     shown_before = own_comment.details.get(SuggestionsShown) if own_comment else None
     write_input = RollUpWriteInput(
-        wanted=_should_pin(action.item, audience.state),
-        known=last_pin.end if last_pin else None,
+        wanted=_should_pin_comment(action.item, audience.state),
+        known=last_comment_pin.end if last_comment_pin else None,
         listed=tuple(list_suggestions_in_text(text, action.item, audience)) if text else (),
         shown_before=shown_before or SuggestionsShown(),
     )
@@ -159,7 +159,7 @@ def _must_wait_for_import(item: IssueId, context: WorkerContext) -> bool:
     )
 
 
-def _should_pin(item: IssueId, state: State) -> bool:
+def _should_pin_comment(item: IssueId, state: State) -> bool:
     """Return whether the roll-up of ``item`` should be pinned. Proposals are not, and pull requests have no pins."""
     snapshot = state.items.get(item)
     is_issue = snapshot is not None and snapshot.kind is ItemKind.ISSUE

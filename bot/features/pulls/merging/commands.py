@@ -77,7 +77,7 @@ from bot.record.message import LateCommandSkipped, MistakeKind, MistakeNoted
 from bot.record.observed import EarlierCommandOutcome, LateCommandSkipReason
 from bot.record.snapshots import Actor
 from bot.record.text import Place, Text, TextLookup, make_salted_text
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, PinnedPull
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, RequestedPull
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.keys import make_item_key
 from bot.state.model import State
@@ -117,7 +117,7 @@ class UnprovenHead(Record):
 class MergeListed(FeatureDetail):
     """The pull requests that a person's new ``/ecos merge`` comment would merge, as read from GitHub."""
 
-    pulls: tuple[PinnedPull, ...]
+    pulls: tuple[RequestedPull, ...]
     left_out: tuple[LeftOut, ...]
     unproven: tuple[UnprovenHead, ...]
     may_write: bool
@@ -304,7 +304,7 @@ async def _read_listing(
     waivers = Waivers(command.despite_checks, [pull for _, pull in filter(None, named)], command.without_ci)
     prediction = await fetch_prediction(item, listing, audience, send, requester=comment.author, waivers=waivers)
     try:
-        pulls = listing.pin_pulls(state, releases=command.releases, wait_for_pins=command.wait_for_pins)
+        pulls = listing.build_requested_pulls(state, releases=command.releases, wait_for_pins=command.wait_for_pins)
     except UserMistake:
         return (MergeListed((), (), (), may_write, has_wrong_release=True),)
     pulls = prediction.add_announcements(add_outside_users(pulls, state, audience.can_name_repo))
@@ -441,22 +441,22 @@ def _accept_request(
             return CommandAnswer(pull)
         waived.append(pull)
     pulls = waive_checks(listed.pulls, waived)
-    if stray := list_stray_waivers(waived, [pinned.pull for pinned in pulls], situation.known):
+    if stray := list_stray_waivers(waived, [requested.pull for requested in pulls], situation.known):
         return CommandAnswer(MergeRefused(MergeRefusalReason.NOT_LISTED, stray, listed.left_out))
     requester = Actor(speaker.provenance.by, speaker.provenance.login)
     request = MergeRequest(requester, speaker.at, pulls, command.despite_checks, without_ci=command.without_ci)
-    shown = waive_checks(pulls, [pinned.pull for pinned in pulls]) if command.despite_checks else pulls
+    shown = waive_checks(pulls, [requested.pull for requested in pulls]) if command.despite_checks else pulls
     shown = foresee_halts(shown, listed.held)
     accepted = MergeAccepted(shown, listed.left_out, listed.caveats)
     earlier = MERGE_REQUESTS.of(situation.known).get(item)
     # The merge of a request that this one replaces may be on its way to GitHub, which the watcher finds out.
-    if not all(pinned.is_ruled_out for pinned in shown) or (earlier and earlier.waiting_pulls):
+    if not all(requested.is_ruled_out for requested in shown) or (earlier and earlier.waiting_pulls):
         if listed.has_unseen_warning:
             unconfirmed = MergeUnconfirmed(shown, listed.left_out, listed.caveats, command != Merge())
             return CommandAnswer(unconfirmed, in_silence=True)  # Without this reply, no second comment would count.
         return CommandAnswer(accepted, (MergeRequested(item, request),))
     # Nothing can merge, so the reply is also the final report.
-    endings = (MergeEnded(item, pinned.pull, pinned.stage, pinned.note) for pinned in shown)
+    endings = (MergeEnded(item, requested.pull, requested.stage, requested.note) for requested in shown)
     return CommandAnswer(accepted, (MergeRequested(item, request), *endings, MergeReported(item)))
 
 
@@ -471,7 +471,7 @@ def _handle_cancellation(item: IssueId, situation: Situation) -> CommandAnswer:
     request = MERGE_REQUESTS.of(state).get(item)
     if request is None or not request.waiting_pulls or cancellable is None or cancellable.is_under_way:
         return CommandAnswer(MergeCancelled(had_request=bool(cancellations)), cancellations)
-    ended = tuple(pinned for pinned in request.pulls if pinned.stage is not MergeStage.WAITING)
+    ended = tuple(requested for requested in request.pulls if requested.stage is not MergeStage.WAITING)
     reply = MergeCancelled(had_request=True, ended=ended)
     return CommandAnswer(reply, (*cancellations, MergeReported(item)))
 

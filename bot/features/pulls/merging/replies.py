@@ -59,7 +59,7 @@ from bot.record.kind import kind
 from bot.record.message import Message
 from bot.state.feature_tables.merges import (
     MergeStage,
-    PinnedPull,
+    RequestedPull,
 )
 from bot.text.equal_diffs import group_equal
 from bot.text.templates import Markdown
@@ -112,7 +112,7 @@ class MergeRefused(Message):
 class MergeAccepted(Message):
     """The reply that lists what ecos will merge, and what it leaves out."""
 
-    pulls: tuple[PinnedPull, ...]
+    pulls: tuple[RequestedPull, ...]
     """The pull requests of the request. One that is known to stop or to wait has that stage and note already."""
     left_out: tuple[LeftOut, ...] = ()
     caveats: tuple[ObservedFinding, ...] = ()
@@ -124,7 +124,7 @@ class MergeUnconfirmed(Message):
 
     failed: ClassVar[bool] = True
 
-    pulls: tuple[PinnedPull, ...]
+    pulls: tuple[RequestedPull, ...]
     left_out: tuple[LeftOut, ...]
     caveats: tuple[ObservedFinding, ...]
     has_options: bool
@@ -137,7 +137,7 @@ class MergeCancelled(Message):
     omits_hidden_items: ClassVar[bool] = True
 
     had_request: bool
-    ended: tuple[PinnedPull, ...] = ()
+    ended: tuple[RequestedPull, ...] = ()
     """The pull requests of the request that were merged or stopped before the cancellation."""
 
 
@@ -149,7 +149,7 @@ class MergeFinished(Message):
     omits_hidden_items: ClassVar[bool] = True
 
     item: IssueId
-    pulls: tuple[PinnedPull, ...]
+    pulls: tuple[RequestedPull, ...]
 
 
 def _render_left_out_pulls(left_out: Iterable[LeftOut], audience: Audience) -> str:
@@ -171,56 +171,56 @@ def _render_refusal(message: MergeRefused, audience: Audience) -> str:
     return f"{refusal}\n\n{left_out}{render_warnings(shown_warnings, audience)}".strip()
 
 
-def _announce_steps(pinned: PinnedPull, audience: Audience, *, with_test: bool) -> Markdown:
+def _announce_steps(requested: RequestedPull, audience: Audience, *, with_test: bool) -> Markdown:
     """Return the sentences that say what ecos does with a pull request before it merges it."""
     language = audience.language
     reader = PinReader(audience, language)
-    wait = explain_note(pinned.note, pinned.pull, audience, language) if pinned.note else None
-    test = announce_test(pinned.pull, pinned.head, pinned.test_plan, audience, language)
+    wait = explain_note(requested.note, requested.pull, audience, language) if requested.note else None
+    test = announce_test(requested.pull, requested.head, requested.test_plan, audience, language)
     sentences = (
-        announce_unawaited_checks(pinned, language),
-        test if with_test and not pinned.despite_checks else None,
-        announce_pins(pinned, reader),
-        announce_update(pinned, language),
-        announce_method(pinned, language),
+        announce_unawaited_checks(requested, language),
+        test if with_test and not requested.despite_checks else None,
+        announce_pins(requested, reader),
+        announce_update(requested, language),
+        announce_method(requested, language),
         TEXTS[language].will_wait(words=wait) if wait else None,
     )
-    return Markdown(" ").join(filter(None, sentences)) + _render_side_effects(pinned, reader)
+    return Markdown(" ").join(filter(None, sentences)) + _render_side_effects(requested, reader)
 
 
-def _render_side_effects(pinned: PinnedPull, reader: PinReader) -> Markdown:
-    side_effects = list_pin_side_effects(pinned, reader, in_full=True)
+def _render_side_effects(requested: RequestedPull, reader: PinReader) -> Markdown:
+    side_effects = list_pin_side_effects(requested, reader, in_full=True)
     rows = (f"**{side_effect.words}**" if side_effect.is_warning else side_effect.words for side_effect in side_effects)
     return Markdown("".join(f"\n  - {row}" for row in rows))
 
 
-def _render_foreseen_stop(pinned: PinnedPull, audience: Audience) -> str:
+def _render_foreseen_stop(requested: RequestedPull, audience: Audience) -> str:
     """Say why a pull request will stop. The cause may pass, so also show what the request covers."""
-    stop = _render_stop(pinned, audience)
-    if pinned.is_tested_again:
-        steps = _announce_steps(replace(pinned, note=None), audience, with_test=True)
+    stop = _render_stop(requested, audience)
+    if requested.is_tested_again:
+        steps = _announce_steps(replace(requested, note=None), audience, with_test=True)
         return f"{stop} {TEXTS[audience.language].tested_again()} {steps}".rstrip()
-    return f"{stop} {render_pins(pinned, audience)}".rstrip()
+    return f"{stop} {render_pins(requested, audience)}".rstrip()
 
 
-def render_pins(pinned: PinnedPull, audience: Audience) -> Markdown:
+def render_pins(requested: RequestedPull, audience: Audience) -> Markdown:
     """Say what will become of the pins of a pull request, with an inner list of what their rehearsal has found."""
     reader = PinReader(audience, audience.language)
-    return announce_pins(pinned, reader) + _render_side_effects(pinned, reader)
+    return announce_pins(requested, reader) + _render_side_effects(requested, reader)
 
 
-def _render_stop(pinned: PinnedPull, audience: Audience) -> str:
-    words = describe_stage(pinned, audience, audience.language)
-    side_effects = name_unshown_side_effects(pinned, PinReader(audience, audience.language))
+def _render_stop(requested: RequestedPull, audience: Audience) -> str:
+    words = describe_stage(requested, audience, audience.language)
+    side_effects = name_unshown_side_effects(requested, PinReader(audience, audience.language))
     return f"{words} {side_effects}".rstrip()
 
 
-def foresee_halts(pulls: Iterable[PinnedPull], halted: Iterable[HaltedPull]) -> tuple[PinnedPull, ...]:
+def foresee_halts(pulls: Iterable[RequestedPull], halted: Iterable[HaltedPull]) -> tuple[RequestedPull, ...]:
     """Return ``pulls`` with the stops and waits that the judge foresees."""
     halts = {halt.pull: halt for halt in halted if halt.is_notable}
     return tuple(
-        replace(pinned, stage=halt.stage, note=halt.note) if (halt := halts.get(pinned.pull)) else pinned
-        for pinned in pulls
+        replace(requested, stage=halt.stage, note=halt.note) if (halt := halts.get(requested.pull)) else requested
+        for requested in pulls
     )
 
 
@@ -233,27 +233,29 @@ def render_merge_list(
     as shown.
     """
     say = TEXTS[audience.language]
-    visible = [pinned for pinned in merge.pulls if audience.can_see_item(pinned.pull)]
-    taken = [pinned for pinned in visible if not pinned.has_stopped]
+    visible = [requested for requested in merge.pulls if audience.can_see_item(requested.pull)]
+    taken = [requested for requested in visible if not requested.has_stopped]
     common_test = _announce_common_test(taken, audience)
     rows: Iterable[str] = (
-        say.pinned(
-            name=audience.render_item_link(pinned.pull),
-            commit=pinned.head[:7],
-            base=pinned.base,
-            despite_checks=pinned.despite_checks,
-            steps=_announce_steps(pinned, audience, with_test=not common_test),
+        say.requested_pull(
+            name=audience.render_item_link(requested.pull),
+            commit=requested.head[:7],
+            base=requested.base,
+            despite_checks=requested.despite_checks,
+            steps=_announce_steps(requested, audience, with_test=not common_test),
         )
-        for pinned in taken
+        for requested in taken
     )
     if len(taken) > MAX_DETAILED_PULLS:
         rows = _list_many_pulls(taken, audience, with_test=not common_test)
-    stops = ((pinned.pull, _render_foreseen_stop(pinned, audience)) for pinned in visible if pinned.has_stopped)
+    stops = (
+        (requested.pull, _render_foreseen_stop(requested, audience)) for requested in visible if requested.has_stopped
+    )
     warnings = list_warnings(MergeScope(visible, merge.caveats), audience)
     shown_warnings = drop_repeated_omissions(warnings, merge.left_out, audience)
     shown_warnings = drop_repeated_failures(shown_warnings, [row for row in visible if row.has_stopped], audience)
     in_full = review_of is not None
-    names_checks = any(pinned.unawaited for pinned in taken)
+    names_checks = any(requested.unawaited for requested in taken)
     blocks = (
         render_titled_list(title, rows, audience, in_full=in_full or names_checks),
         common_test,
@@ -265,26 +267,26 @@ def render_merge_list(
     return "".join(f"{block.strip()}\n\n" for block in blocks if block)
 
 
-def _list_shown_check_keys(pulls: Sequence[PinnedPull]) -> set[str]:
+def _list_shown_check_keys(pulls: Sequence[RequestedPull]) -> set[str]:
     """Return the keys of the checks that halt ``pulls``, unless their list is so long that it may be cut."""
     return list_named_check_keys(pulls) if len(pulls) <= MAX_LIST_ROWS else set()
 
 
-def _is_without_ci(pulls: Iterable[PinnedPull]) -> bool:
-    return any(pinned.unawaited and pinned.unawaited.without_ci for pinned in pulls)
+def _is_without_ci(pulls: Iterable[RequestedPull]) -> bool:
+    return any(requested.unawaited and requested.unawaited.without_ci for requested in pulls)
 
 
-def _list_many_pulls(pulls: Sequence[PinnedPull], audience: Audience, *, with_test: bool) -> Iterator[str]:
+def _list_many_pulls(pulls: Sequence[RequestedPull], audience: Audience, *, with_test: bool) -> Iterator[str]:
     """Yield the order in one row, and then what ecos will do, once for all pull requests that share it."""
     say = TEXTS[audience.language]
-    yield render_item_names([pinned.pull for pinned in pulls], audience)
+    yield render_item_names([requested.pull for requested in pulls], audience)
     remarks = {
-        pinned.pull: say.pull_steps(
-            side_branch=pinned.base if pinned.is_for_side_branch else "",
-            despite_checks=pinned.despite_checks,
-            steps=_announce_steps(pinned, audience, with_test=with_test),
+        requested.pull: say.pull_steps(
+            side_branch=requested.base if requested.is_for_side_branch else "",
+            despite_checks=requested.despite_checks,
+            steps=_announce_steps(requested, audience, with_test=with_test),
         )
-        for pinned in pulls
+        for requested in pulls
     }
     for group in sorted(group_equal(remarks, remarks.get), key=len):
         if words := remarks[group[0]]:
@@ -292,12 +294,15 @@ def _list_many_pulls(pulls: Sequence[PinnedPull], audience: Audience, *, with_te
             yield say.shared_steps(names=names, words=words)
 
 
-def _announce_common_test(pulls: Sequence[PinnedPull], audience: Audience) -> str:
+def _announce_common_test(pulls: Sequence[RequestedPull], audience: Audience) -> str:
     """Return what is to be said of the tests of ``pulls``, if there are several and it is the same for each."""
-    if len(pulls) < 2 or any(pinned.despite_checks for pinned in pulls):
+    if len(pulls) < 2 or any(requested.despite_checks for requested in pulls):
         return ""
-    plans = [pinned.test_plan for pinned in pulls]
-    tests = {announce_test(pinned.pull, pinned.head, pinned.test_plan, audience, audience.language) for pinned in pulls}
+    plans = [requested.test_plan for requested in pulls]
+    tests = {
+        announce_test(requested.pull, requested.head, requested.test_plan, audience, audience.language)
+        for requested in pulls
+    }
     if len(tests) == 1:
         return str(tests.pop())
     are_plain = all(plan.profile and not (plan.gap or plan.comes_late) for plan in plans)
@@ -305,10 +310,10 @@ def _announce_common_test(pulls: Sequence[PinnedPull], audience: Audience) -> st
 
 
 def _say_how_to_go_on(
-    pulls: Sequence[PinnedPull], audience: Audience, prediction: MergePrediction | None = None
+    pulls: Sequence[RequestedPull], audience: Audience, prediction: MergePrediction | None = None
 ) -> str:
     """Render the next step of the plan or pull request whose request has stopped at ``pulls``."""
-    visible = [pinned.pull for pinned in pulls if is_visible(pinned.pull, audience)]
+    visible = [requested.pull for requested in pulls if is_visible(requested.pull, audience)]
     if not visible:
         return ""
     item = find_requested_item(visible[0], audience)
@@ -318,9 +323,9 @@ def _say_how_to_go_on(
 def _render_acceptance(message: MergeAccepted, audience: Audience) -> str:
     say = TEXTS[audience.language]
     ending: str = say.how_to_cancel()
-    if all(pinned.is_ruled_out for pinned in message.pulls):
+    if all(requested.is_ruled_out for requested in message.pulls):
         # No request is recorded then, so only this message knows what GitHub has shown.
-        halted = tuple(HaltedPull(pinned.pull, pinned.stage, pinned.note) for pinned in message.pulls)
+        halted = tuple(HaltedPull(requested.pull, requested.stage, requested.note) for requested in message.pulls)
         prediction = MergePrediction(tuple(row.pull for row in halted), message.left_out, halted)
         ending = _say_how_to_go_on(message.pulls, audience, prediction)
     title = say.accepted(without_ci=_is_without_ci(message.pulls))
@@ -335,13 +340,13 @@ def _render_unconfirmed(message: MergeUnconfirmed, audience: Audience) -> str:
 
 def _render_cancellation(message: MergeCancelled, audience: Audience) -> str:
     cancelled = TEXTS[audience.language].cancelled(known=message.had_request)
-    if not any(audience.can_see_item(pinned.pull) for pinned in message.ended):
+    if not any(audience.can_see_item(requested.pull) for requested in message.ended):
         return cancelled
     return f"{cancelled}\n\n{_render_outcomes(message.ended, audience)}"
 
 
 def _render_final_report(message: MergeFinished, audience: Audience) -> str:
-    is_cancelled = all(pinned.stage is MergeStage.CANCELLED for pinned in message.pulls)
+    is_cancelled = all(requested.stage is MergeStage.CANCELLED for requested in message.pulls)
     mention = "" if is_cancelled else render_mention(message.item, audience.state)
     parts = (
         f"{mention} {_render_outcomes(message.pulls, audience)}".lstrip(),
@@ -355,7 +360,7 @@ def _name_other_pulls(message: MergeFinished, audience: Audience) -> str:
     """Name the plan's open pull requests that the request has left out."""
     if message.item not in audience.state.items:
         return ""
-    others = sorted(find_open_pulls(message.item, audience) - {pinned.pull for pinned in message.pulls})
+    others = sorted(find_open_pulls(message.item, audience) - {requested.pull for requested in message.pulls})
     return TEXTS[audience.language].other_pulls(names=render_item_names(others, audience)) if others else ""
 
 
@@ -367,24 +372,28 @@ def say_how_to_close(plan: IssueId, audience: Audience) -> str:
     return str(TEXTS[audience.language].how_to_close(open_count=len(summary.still_open)))
 
 
-def _render_merged_pull(pinned: PinnedPull, audience: Audience) -> str:
-    harm = describe_harm(pinned.pull, audience, audience.language)
-    remark = harm or explain_merged_gap(pinned, audience, audience.language)
-    if not remark and is_landing_overdue(pinned.pull, audience):
+def _render_merged_pull(requested: RequestedPull, audience: Audience) -> str:
+    harm = describe_harm(requested.pull, audience, audience.language)
+    remark = harm or explain_merged_gap(requested, audience, audience.language)
+    if not remark and is_landing_overdue(requested.pull, audience):
         remark = TEXTS[audience.language].landing_unread()
     reader = PinReader(audience, audience.language)
-    pins = (describe_moved_pins(pinned.pull, reader), describe_old_pins(pinned.pull, reader))
+    pins = (describe_moved_pins(requested.pull, reader), describe_old_pins(requested.pull, reader))
     return "\n  - ".join((remark or "", *filter(None, pins)))
 
 
-def _render_outcomes(ended: Sequence[PinnedPull], audience: Audience) -> str:
+def _render_outcomes(ended: Sequence[RequestedPull], audience: Audience) -> str:
     say = TEXTS[audience.language]
-    pulls = [pinned for pinned in ended if audience.can_see_item(pinned.pull)]
+    pulls = [requested for requested in ended if audience.can_see_item(requested.pull)]
     merged = [
-        (pinned.pull, _render_merged_pull(pinned, audience)) for pinned in pulls if pinned.stage is MergeStage.MERGED
+        (requested.pull, _render_merged_pull(requested, audience))
+        for requested in pulls
+        if requested.stage is MergeStage.MERGED
     ]
     stopped = [
-        (pinned.pull, _render_stop(pinned, audience)) for pinned in pulls if pinned.stage is not MergeStage.MERGED
+        (requested.pull, _render_stop(requested, audience))
+        for requested in pulls
+        if requested.stage is not MergeStage.MERGED
     ]
     without_merges = say.none_merged() if len(pulls) == len(ended) else say.request_ended()
     report = (
@@ -393,7 +402,7 @@ def _render_outcomes(ended: Sequence[PinnedPull], audience: Audience) -> str:
     if stopped:
         rows = render_remarks_once(stopped, audience)
         # The report shows these warnings, so the next comment needs no further confirmation.
-        keys = list_stop_warning_keys((pinned for pinned in pulls if pinned.has_stopped), audience)
+        keys = list_stop_warning_keys((requested for requested in pulls if requested.has_stopped), audience)
         report += render_titled_list(say.not_merged(), rows, audience, in_full=bool(keys))
         keys |= _list_shown_check_keys(pulls)
         report += f"{_say_how_to_go_on(pulls, audience)}\n\n{render_warning_mark(keys)}"

@@ -15,7 +15,7 @@ from bot.features.pulls.merging.request.facts import (
     MergeStepDue,
     MergeWaitChanged,
     MergeWaitNoted,
-    find_pinned_pull,
+    find_requested_pull,
 )
 from bot.features.pulls.merging.workers.write import MergePull
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -32,10 +32,10 @@ from bot.state.model import State
 def list_cancellations(item: IssueId, pulls: Collection[IssueId], state: State) -> tuple[MergeEnded, ...]:
     """List the facts that cancel the request for ``item``, and take ``item`` and its ``pulls`` out of all others."""
     return tuple(
-        MergeEnded(requested_item, pinned.pull, MergeStage.CANCELLED)
+        MergeEnded(requested_item, requested.pull, MergeStage.CANCELLED)
         for requested_item, request in sorted(MERGE_REQUESTS.of(state).items())
-        for pinned in request.waiting_pulls
-        if item in (requested_item, pinned.pull) or pinned.pull in pulls
+        for requested in request.waiting_pulls
+        if item in (requested_item, requested.pull) or requested.pull in pulls
     )
 
 
@@ -48,7 +48,7 @@ def decide_merging(inbound: Inbound, situation: Situation) -> Decision:
         case MergeStepDue():
             return _decide_step(inbound, situation.known)
         case MergeWaitChanged(item, at, pull, note, recheck):
-            is_current = find_pinned_pull(item, at, pull, situation.known) is not None
+            is_current = find_requested_pull(item, at, pull, situation.known) is not None
             return Decision((MergeWaitNoted(item, pull, note, recheck),) if is_current else ())
         case MergeReportDue(item):
             return _decide_report(item, situation)
@@ -58,13 +58,13 @@ def decide_merging(inbound: Inbound, situation: Situation) -> Decision:
 
 def _decide_step(due: MergeStepDue, state: State) -> Decision:
     """Merge a waiting pull request, mark it as ready or take its new head, or else record how it ended."""
-    pinned = find_pinned_pull(due.item, due.at, due.pull, state)
-    if pinned is None or pinned.stage is not MergeStage.WAITING or due.old_head:
+    requested = find_requested_pull(due.item, due.at, due.pull, state)
+    if requested is None or requested.stage is not MergeStage.WAITING or due.old_head:
         return EMPTY_DECISION
     if due.new_head:
         return Decision((MergeHeadMoved(due.item, due.pull, due.new_head, due.merges_base),))
     if due.stage is MergeStage.WAITING:
-        is_new_base = due.base_commit not in ("", pinned.judged_base)
+        is_new_base = due.base_commit not in ("", requested.judged_base)
         cleared = (MergeCleared(due.item, due.pull, due.base_commit),) if is_new_base else ()
         return Decision(
             cleared, (MergePull(due.pull, due.item, due.at, due.is_draft, due.judged_at, is_behind=due.is_behind),)

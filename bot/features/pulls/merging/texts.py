@@ -38,7 +38,7 @@ from bot.state.feature_tables.merges import (
     MergeCause,
     MergeNote,
     MergeStage,
-    PinnedPull,
+    RequestedPull,
     find_merge_request,
 )
 from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_obstacle, find_pin_stage
@@ -89,36 +89,38 @@ class _NoteValues(Record):
     is_comment: bool
 
 
-def describe_stage(pinned: PinnedPull, audience: Audience, language: Language, command: str = PLAN_COMMAND) -> Markdown:
+def describe_stage(
+    requested: RequestedPull, audience: Audience, language: Language, command: str = PLAN_COMMAND
+) -> Markdown:
     """Describe the stage of a pull request, as the rest of a sentence that begins with its name.
 
     ``command`` is what this reader can run to see the dependencies.
     """
-    if harm := describe_harm(pinned.pull, audience, language):
+    if harm := describe_harm(requested.pull, audience, language):
         return harm
-    if pinned.is_mended:
-        return _describe_mended_stop(pinned.pull, audience, language)
-    if pinned.stage is MergeStage.WAITING and (wait := _explain_missing_runner(pinned, audience, language)):
+    if requested.is_mended:
+        return _describe_mended_stop(requested.pull, audience, language)
+    if requested.stage is MergeStage.WAITING and (wait := _explain_missing_runner(requested, audience, language)):
         return wait
-    if pinned.note:
-        reason = explain_note(pinned.note, pinned.pull, audience, language)
-        if pinned.note.cause is MergeCause.TEST_DUE and pinned.note.test and pinned.test_plan.file_checker:
+    if requested.note:
+        reason = explain_note(requested.note, requested.pull, audience, language)
+        if requested.note.cause is MergeCause.TEST_DUE and requested.note.test and requested.test_plan.file_checker:
             reason = TEXTS[language].file_check_due()
-        has_expired = pinned.stage is MergeStage.EXPIRED
+        has_expired = requested.stage is MergeStage.EXPIRED
         return TEXTS[language].expired(reason=reason) if has_expired else reason
-    if gap := explain_merged_gap(pinned, audience, language):
+    if gap := explain_merged_gap(requested, audience, language):
         return gap
-    has_failing_pin = find_pin_stage(pinned.pull, pinned.head, audience.state) is PinStage.FAILS
-    is_stopped_by_pin = pinned.stage is MergeStage.DEPENDENCY and has_failing_pin
-    if (pinned.stage is MergeStage.WAITING or is_stopped_by_pin) and (
-        words := describe_pin_stage(pinned.pull, pinned.head, audience, language)
+    has_failing_pin = find_pin_stage(requested.pull, requested.head, audience.state) is PinStage.FAILS
+    is_stopped_by_pin = requested.stage is MergeStage.DEPENDENCY and has_failing_pin
+    if (requested.stage is MergeStage.WAITING or is_stopped_by_pin) and (
+        words := describe_pin_stage(requested.pull, requested.head, audience, language)
     ):
         return words
-    result = find_commit_result(pinned.pull, pinned.head, audience.state)
-    if pinned.stage is MergeStage.MERGED and result and result.moved_pins:
-        return TEXTS[language].merged_with_pins(commit=pinned.head[:7])
-    repair = _describe_repair(pinned.pull, audience, language)
-    return TEXTS[language].stage(stage=pinned.stage.value, command=command, repair=repair)
+    result = find_commit_result(requested.pull, requested.head, audience.state)
+    if requested.stage is MergeStage.MERGED and result and result.moved_pins:
+        return TEXTS[language].merged_with_pins(commit=requested.head[:7])
+    repair = _describe_repair(requested.pull, audience, language)
+    return TEXTS[language].stage(stage=requested.stage.value, command=command, repair=repair)
 
 
 def _describe_repair(pull: IssueId, audience: Audience, language: Language) -> _RepairValues:
@@ -148,17 +150,17 @@ def _offer_other_way(pull: IssueId, audience: Audience, language: Language) -> M
     return say.repair_held(name=str(get_issue_ref(state, issue)), is_comment=audience.where is not None)
 
 
-def announce_unawaited_checks(pinned: PinnedPull, language: Language) -> Markdown:
-    """Return the sentences that name each check which the merge of ``pinned`` does without, if there is any."""
-    if pinned.unawaited is None:
+def announce_unawaited_checks(requested: RequestedPull, language: Language) -> Markdown:
+    """Return the sentences that name each check which the merge of ``requested`` does without, if there is any."""
+    if requested.unawaited is None:
         return Markdown("")
-    lacks_test = pinned.test_plan.untested is not None
-    return Markdown(TEXTS[language].unawaited_checks(checks=pinned.unawaited, lacks_test=lacks_test).strip())
+    lacks_test = requested.test_plan.untested is not None
+    return Markdown(TEXTS[language].unawaited_checks(checks=requested.unawaited, lacks_test=lacks_test).strip())
 
 
-def announce_method(pinned: PinnedPull, language: Language) -> Markdown:
-    """Return the sentence that says how ``pinned`` is merged, if that is not with the policy's method."""
-    other = pinned.other_method
+def announce_method(requested: RequestedPull, language: Language) -> Markdown:
+    """Return the sentence that says how ``requested`` is merged, if that is not with the policy's method."""
+    other = requested.other_method
     if other is None:
         return Markdown("")
     if other.obstacle:
@@ -178,16 +180,16 @@ def _describe_mended_stop(pull: IssueId, audience: Audience, language: Language)
     )
 
 
-def _explain_missing_runner(pinned: PinnedPull, audience: Audience, language: Language) -> Markdown | None:
+def _explain_missing_runner(requested: RequestedPull, audience: Audience, language: Language) -> Markdown | None:
     """Say why no runner takes the job on a pull request, after what has held up its last try."""
-    wait = explain_untaken_job(pinned.pull, audience, language)
+    wait = explain_untaken_job(requested.pull, audience, language)
     if wait is None:
         return None
     first = None
-    if pinned.note and pinned.note.cause is MergeCause.TEST_FAULT:
-        first = explain_note(pinned.note, pinned.pull, audience, language)
-    elif find_pin_obstacle(pinned.pull, pinned.head, audience.state):
-        first = describe_pin_stage(pinned.pull, pinned.head, audience, language)
+    if requested.note and requested.note.cause is MergeCause.TEST_FAULT:
+        first = explain_note(requested.note, requested.pull, audience, language)
+    elif find_pin_obstacle(requested.pull, requested.head, audience.state):
+        first = describe_pin_stage(requested.pull, requested.head, audience, language)
     return TEXTS[language].two_waits(first=first, second=wait) if first else wait
 
 
@@ -356,7 +358,7 @@ def explain_halt(halted: HaltedPull, item: IssueId, audience: Audience, language
         pins = describe_pin_stage(halted.pull, head, audience, language, is_foreseen=True)
         return pins or TEXTS[language].awaits_github()
     command = PLAN_COMMAND if audience.where else f"ecos plan '{get_issue_ref(audience.state, halted.pull)}'"
-    return describe_stage(PinnedPull(halted.pull, head, "", halted.stage), audience, language, command)
+    return describe_stage(RequestedPull(halted.pull, head, "", halted.stage), audience, language, command)
 
 
 def _describe_call(call: facts.MergeCalled, log: LogFormatter) -> str:
@@ -374,7 +376,7 @@ def _describe_wait(fact: facts.MergeWaitNoted, log: LogFormatter) -> str:
 
 
 def _describe_request(fact: facts.MergeRequested, log: LogFormatter) -> str:
-    pulls = (f"{log.format_item(pinned.pull)} at {pinned.head[:7]}" for pinned in fact.request.pulls)
+    pulls = (f"{log.format_item(requested.pull)} at {requested.head[:7]}" for requested in fact.request.pulls)
     return f"ecos is to merge for {fact.request.by.login}: {', '.join(pulls)}"
 
 

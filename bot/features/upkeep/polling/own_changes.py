@@ -34,9 +34,9 @@ def list_own_changes(state: State) -> set[tuple[IssueId, str]]:
         for delivery in deliveries
     }
     merges = {
-        (pinned.pull, pinned.stage.value)
+        (requested.pull, requested.stage.value)
         for request in MERGE_REQUESTS.of(state).values()
-        for pinned in request.pulls
-        if pinned.stage is MergeStage.MERGED
+        for requested in request.pulls
+        if requested.stage is MergeStage.MERGED
     }
     return pushes | merges

@@ -27,7 +27,7 @@ from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion, find_open_question
 from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome
-from bot.state.feature_tables.merges import MERGE_REQUESTS, LibraryPin, MergeRequest, PinnedPull
+from bot.state.feature_tables.merges import MERGE_REQUESTS, LibraryPin, MergeRequest, RequestedPull
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests, UsedStandIn
 from bot.state.feature_tables.repairs import (
     REPAIRS,
@@ -159,7 +159,7 @@ def test_views_offer_no_repair_of_a_fork_or_a_bot(head, author, is_offered):
 def test_pin_that_a_repair_has_left_moves_only_for_a_request_to_merge(is_merging, is_due):
     stand_in = UsedStandIn(LibraryPin(WEB, "npm", "web", PinKind.RELEASE), ())
     tests = PullTests((CommitResult("head", "base", "coder", stand_ins=(stand_in,)),))
-    merge = (MERGE_REQUESTS, PULL, MergeRequest(ANNA, NOW, (PinnedPull(PULL, "head", "main"),)))
+    merge = (MERGE_REQUESTS, PULL, MergeRequest(ANNA, NOW, (RequestedPull(PULL, "head", "main"),)))
     state = build_pull_state((AGENT_RUNS, PULL, Run(NOW)), (PULL_TESTS, PULL, tests), *[merge] * is_merging)
     state.head_commits = state.head_commits.set(PULL, "head")
     assert bool(_find_due_pins(PULL, state)) is is_due

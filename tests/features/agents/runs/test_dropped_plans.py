@@ -113,7 +113,7 @@ def test_drop_cancels_the_request_to_merge():
     harness.world.faults = FaultPlan()
 
     [request] = MERGE_REQUESTS.of(harness.state).values()
-    assert {pinned.stage for pinned in request.pulls} == {MergeStage.CANCELLED}
+    assert {requested.stage for requested in request.pulls} == {MergeStage.CANCELLED}
     harness.wait(10 * MINUTE)
     assert [harness.standing(pull) for pull in pulls] == ["dropped", "dropped"]
 

@@ -23,7 +23,7 @@ from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason, Ru
 from bot.state.feature_tables.claims import CLAIMS, Claim
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JointRunMember
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, PinnedPull
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, RequestedPull
 from bot.state.feature_tables.removed_work import REMOVED_WORK, RemovedWork
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, RunRequest
 from bot.state.feature_tables.standing_back import RIVAL, SINGLE_ROW_KEY, RivalInstallation
@@ -130,7 +130,7 @@ async def test_attempt_ends_at_a_question_a_new_blocker_or_the_stop_of_its_plan(
     ],
 )
 async def test_nothing_is_pushed_while_a_merge_waits_or_ecos_catches_up(to_merge, staleness, is_stopped, is_delayed):
-    request = MergeRequest(ANNA, NOW, (PinnedPull(to_merge, "head", "main"),))
+    request = MergeRequest(ANNA, NOW, (RequestedPull(to_merge, "head", "main"),))
     caller = await build_runner([(MERGE_REQUESTS, to_merge, request)], [(PULL, Relation.CLOSES, ISSUE)])
 
     assert bool(find_stop_for_pending_merge(caller, book())) is is_stopped

@@ -22,7 +22,7 @@ from bot.state.feature_tables.job_waits import (
     is_waiting_only_for_runner,
 )
 from bot.state.feature_tables.landings import LANDINGS
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeNote, MergeRequest, PinnedPull
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeNote, MergeRequest, RequestedPull
 from bot.state.feature_tables.pull_tests import PULL_TESTS, is_run_with_token
 
 ASKED_AT = 1_000
@@ -59,7 +59,7 @@ def test_wait_is_stored_only_once_it_lasts(stored, seen, settled):
 
 def build_state(notes, waits):
     """Return as much of a state as has one request, whose pull requests wait for ``notes``."""
-    pulls = tuple(PinnedPull(pull, "head", "main", note=note) for pull, note in notes.items())
+    pulls = tuple(RequestedPull(pull, "head", "main", note=note) for pull, note in notes.items())
     request = MergeRequest(DASHBOARD_OPERATOR, ASKED_AT, pulls)
     tables = {MERGE_REQUESTS.name: {LIBRARY: request}, JOB_WAITS.name: waits, LANDINGS.name: {}, PULL_TESTS.name: {}}
     return SimpleNamespace(tables=tables, items=notes), request
@@ -104,7 +104,7 @@ def test_request_waits_for_a_runner_only_if_nothing_else_of_it_can_go_on(notes, 
 def test_chain_moves_only_while_its_library_needs_no_person_and_no_long_ci(note, waits, elapsed, is_moving):
     state, _ = build_state({LIBRARY: note, PROGRAM: AFTER_LIBRARY}, waits)
 
-    moving = [pinned.pull for _, pinned in list_moving_pulls(state, ASKED_AT + elapsed)]
+    moving = [requested.pull for _, requested in list_moving_pulls(state, ASKED_AT + elapsed)]
 
     assert moving == [LIBRARY, PROGRAM] * is_moving
 
@@ -169,7 +169,7 @@ def test_advice_names_the_agent_of_the_connected_runner_and_where_the_commands_a
 @pytest.mark.parametrize(("may_name", "thread"), [(True, OTHER), (False, None)])
 def test_thread_of_a_request_hears_only_of_a_pull_request_that_it_may_name(monkeypatch, may_name, thread):
     monkeypatch.setattr("bot.features.agents.runs.jobs.waits.may_name_repository", lambda *_: may_name)
-    request = MergeRequest(Actor(7, "anna"), ASKED_AT, (PinnedPull(LIBRARY, "head", "main"),))
+    request = MergeRequest(Actor(7, "anna"), ASKED_AT, (RequestedPull(LIBRARY, "head", "main"),))
     tables = {MERGE_REQUESTS.name: {OTHER: request}, DROPS.name: {}, TOLD_REQUESTS.name: {}}
     repositories = {item.repo: SimpleNamespace(snapshot=None) for item in (LIBRARY, OTHER)}
     state = SimpleNamespace(tables=tables, items={LIBRARY, OTHER}, repositories=repositories, policy=None)

@@ -17,7 +17,7 @@ from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.features.pulls.merging.request.repair_advice import is_in_repair, may_offer_repair
 from bot.features.pulls.merging.texts import describe_stage, explain_note
 from bot.lab.sandbox import acts
-from bot.state.feature_tables.merges import MergeStage, PinnedPull
+from bot.state.feature_tables.merges import MergeStage, RequestedPull
 from tests.features.agents.orders.harness import SCRIPT, OrderHarness
 from tests.features.agents.repairs.persons_harness import PULL, Desk
 from tests.features.agents.runs.run_harness import NUMBER, WAZAA, RunHarness
@@ -42,7 +42,7 @@ class Conflict(RunHarness):
         self.run(self.log_calls.submit_and_await_decision(ConflictSeen(self.pull, self.state.head_commits[self.pull])))
 
     def describe(self, language=Language.ENGLISH):
-        return str(describe_stage(PinnedPull(self.pull, "", "", MergeStage.CONFLICT), view(self), language))
+        return str(describe_stage(RequestedPull(self.pull, "", "", MergeStage.CONFLICT), view(self), language))
 
 
 CHANGES = {

@@ -20,7 +20,7 @@ from bot.runner_api import runs
 from bot.state.feature_tables.deliveries import map_weakening_commits
 from bot.state.feature_tables.joint_runs import find_joined_pull
 from bot.state.feature_tables.landings import OWN_MERGES, OwnMerge
-from bot.state.feature_tables.merges import MergeRequest, PinnedPull
+from bot.state.feature_tables.merges import MergeRequest, RequestedPull
 from bot.state.feature_tables.removed_work import list_removed_issues
 from bot.text.issue_commits import WHOLE_REPAIR_LINE
 from tests.features.agents.runs.joint_harness import API, WEB, JointHarness, get_short_item_name
@@ -332,9 +332,9 @@ def test_library_waits_while_its_dependent_would_close_an_issue_without_work():
 @pytest.mark.guard
 def test_merge_waits_while_ecos_has_not_read_the_head():
     morning = Morning()
-    pinned = PinnedPull(morning.get_item_id(PULL), morning.revert(), "main")
-    request = MergeRequest(DASHBOARD_OPERATOR, morning.now, (pinned,))
-    assert collect_pull_facts(MergeCandidate(request, pinned, view(morning), morning.now)).is_head_unread
+    requested = RequestedPull(morning.get_item_id(PULL), morning.revert(), "main")
+    request = MergeRequest(DASHBOARD_OPERATOR, morning.now, (requested,))
+    assert collect_pull_facts(MergeCandidate(request, requested, view(morning), morning.now)).is_head_unread
 
 
 def test_warning_says_that_the_merge_waits_only_while_the_description_closes_the_issue():

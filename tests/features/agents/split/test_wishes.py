@@ -13,7 +13,7 @@ from bot.features.agents.split.wishes import watcher
 from bot.features.agents.split.wishes.texts import describe_wishes
 from bot.features.oversight.awareness.stage.usage import sum_plan_usage
 from bot.features.plans.drafts.table import OPEN_DRAFTS
-from bot.features.pulls.merging.findings.listing import MergeScope, list_warnings, pin_known_pulls
+from bot.features.pulls.merging.findings.listing import MergeScope, build_known_requested_pulls, list_warnings
 from bot.features.pulls.merging.observed.later_words import is_overruled
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import ReplicaLimits
@@ -76,7 +76,7 @@ class WishHarness(JointHarness):
 
     def list_warnings(self):
         audience = LedgerView(self.history, self.state).build_audience()
-        scope = MergeScope(pin_known_pulls(map(self.get_item_id, self.pulls.values()), audience))
+        scope = MergeScope(build_known_requested_pulls(map(self.get_item_id, self.pulls.values()), audience))
         return [warning.kind for warning in list_warnings(scope, audience)]
 
     def read_context(self, issue, field):

@@ -3,7 +3,7 @@
 import pytest
 
 from bot.basics.vocabulary import CommentId
-from bot.features.plans.rollup.pin import PinEnd, PinEnded
+from bot.features.plans.rollup.comment_pin import CommentPinEnd, CommentPinEnded
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan
 from bot.lab.sandbox.journal import Requested
@@ -46,9 +46,9 @@ def asked(harness: ReplicaHarness) -> int:
     return sum(request.method == "PUT" and request.path.endswith("/pin") for request in requests)
 
 
-def ends(harness: ReplicaHarness) -> list[PinEnd]:
+def ends(harness: ReplicaHarness) -> list[CommentPinEnd]:
     done = (payload for payload in harness.list_payloads() if isinstance(payload, Done))
-    return [ended.end for receipt in done for ended in receipt.details.get_all(PinEnded)]
+    return [ended.end for receipt in done for ended in receipt.details.get_all(CommentPinEnded)]
 
 
 def test_a_roll_up_is_pinned_once_and_edited_thereafter() -> None:
@@ -58,7 +58,7 @@ def test_a_roll_up_is_pinned_once_and_edited_thereafter() -> None:
 
     assert pinned(harness) == roll_up(harness)
     assert asked(harness) == 1
-    assert ends(harness) == [PinEnd.PINNED]
+    assert ends(harness) == [CommentPinEnd.PINNED]
 
 
 def test_rollup_is_pinned_only_after_the_adopt_command() -> None:
@@ -98,7 +98,7 @@ def test_github_without_pin_support_is_asked_once_per_rollup_and_logs_one_warnin
 
     assert "DevTools" in harness.list_roll_up_texts(PLAN)[0]
     assert asked(harness) == 2, "once for each roll-up"
-    assert ends(harness) == [PinEnd.REFUSED, PinEnd.REFUSED]
+    assert ends(harness) == [CommentPinEnd.REFUSED, CommentPinEnd.REFUSED]
     assert len([line for line in harness.warnings if "not pinned" in line]) == 1
 
 

@@ -16,7 +16,7 @@ from bot.record.link import Link, LinkAddedByCommand, Provenance
 from bot.record.observed import AppIdentitySeen
 from bot.record.policy import Policy
 from bot.record.snapshots import ItemSnapshot, RepositorySnapshot
-from bot.state.feature_tables.merges import ALREADY_READY, MERGE_REQUESTS, MergeRequest, PinnedPull
+from bot.state.feature_tables.merges import ALREADY_READY, MERGE_REQUESTS, MergeRequest, RequestedPull
 from bot.state.fold.facts import apply_fact
 from bot.state.model import State
 from tests.features.pulls.merging.judge_harness import ANNA, APP, ASKED_AT, ISSUE, LIB, NOW, OTHER, REQUEST_ENTRY, SITE
@@ -62,7 +62,7 @@ def show_branch(tip=TIP, *, protected=False):
 
 
 def pin(pull=LIB, **fields):
-    return PinnedPull(pull, **{"head": HEAD, "base": "main", "ready_at": ALREADY_READY, **fields})
+    return RequestedPull(pull, **{"head": HEAD, "base": "main", "ready_at": ALREADY_READY, **fields})
 
 
 class CannedDesk:
@@ -72,7 +72,7 @@ class CannedDesk:
     members in turn.
     """
 
-    def __init__(self, *pinned, answers=(), **request):
+    def __init__(self, *requested, answers=(), **request):
         self.state = State(policy=Policy(merge=True), app=AppIdentitySeen("ecos", 99, "github.com"), recorded_at=NOW)
         self.answers = {}
         self.calls = []
@@ -91,7 +91,7 @@ class CannedDesk:
         self.observe(ISSUE)
         self.answers |= dict(answers)
         fields = {"by": ANNA, "at": ASKED_AT, "entry": REQUEST_ENTRY, **request}
-        self.request = MergeRequest(pulls=pinned or (pin(),), **fields)
+        self.request = MergeRequest(pulls=requested or (pin(),), **fields)
         self.put(MERGE_REQUESTS, SITE, self.request)
 
     def tell(self, fact):

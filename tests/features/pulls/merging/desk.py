@@ -105,7 +105,7 @@ class MergeHarness(AgentHarness):
     def list_stages(self, item=None):
         """Return the stage of each pull request in the merge request for ``item`` or the plan."""
         request = MERGE_REQUESTS.of(self.state)[self.get_item_id(item or self.plan)]
-        return [pinned.stage.value for pinned in request.pulls]
+        return [requested.stage.value for requested in request.pulls]
 
     def list_merges(self):
         """Return ecos's API requests that merged a pull request, according to GitHub's journal."""

@@ -7,7 +7,14 @@ from bot.features.pulls.merging.guards.pull_facts import FactGroup, MergeFacts, 
 from bot.features.pulls.merging.request.candidate import Halt
 from bot.record.snapshots import Actor
 from bot.state.check_judge import CheckOutcome, CheckResult, judge_checks
-from bot.state.feature_tables.merges import ALREADY_READY, MergeCause, MergeNote, MergeRequest, MergeStage, PinnedPull
+from bot.state.feature_tables.merges import (
+    ALREADY_READY,
+    MergeCause,
+    MergeNote,
+    MergeRequest,
+    MergeStage,
+    RequestedPull,
+)
 
 LIB, APP, SITE, OTHER = (IssueId(repo, 9) for repo in (1, 2, 3, 4))
 ISSUE = IssueId(1, 5)
@@ -29,10 +36,10 @@ def make_checks(*, expected=(), required=(), gate=None, is_whole=True, ready_at=
     return PullChecks(report, CiResults(results, gates, is_whole), required, ready_at)
 
 
-def make_pull(pull=LIB, *, pinned=(), shown=(), state="clean", unread=(), **facts):
-    """Return the facts of a pull request. ``pinned`` and ``shown`` have the fields that differ from the usual."""
+def make_pull(pull=LIB, *, requested=(), shown=(), state="clean", unread=(), **facts):
+    """Return the facts of a pull request. ``requested`` and ``shown`` have the fields that differ from the usual."""
     return PullFacts(
-        pinned=PinnedPull(pull, "head", "main", **{"ready_at": ALREADY_READY, **dict(pinned)}),
+        requested=RequestedPull(pull, "head", "main", **{"ready_at": ALREADY_READY, **dict(requested)}),
         shown=PullState(**{"head": "head", "base": "main", "mergeable": True, "mergeable_state": state, **dict(shown)}),
         read=frozenset(FactGroup).difference(unread),
         **{"checks": make_checks(tests="passed"), "base_commit": "tip", **facts},
@@ -43,13 +50,13 @@ def make_merge(*pulls, left_out=(), now=NOW, despite_checks=False, without_ci=Fa
     request = MergeRequest(
         ANNA,
         ASKED_AT,
-        tuple(facts.pinned for facts in pulls),
+        tuple(facts.requested for facts in pulls),
         despite_checks,
         entry=REQUEST_ENTRY,
         without_ci=without_ci,
     )
     return MergeFacts(
-        request=request, pulls={facts.pinned.pull: facts for facts in (*pulls, *left_out)}, now=now, **more
+        request=request, pulls={facts.requested.pull: facts for facts in (*pulls, *left_out)}, now=now, **more
     )
 
 

@@ -17,7 +17,7 @@ from bot.features.pulls.merging.texts import describe_stage
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.say.replies import render_reply
-from bot.state.feature_tables.merges import MergeStage, PinnedPull
+from bot.state.feature_tables.merges import MergeStage, RequestedPull
 from tests.features.agents.runs.joint_harness import WEB, JointHarness
 from tests.features.pulls.merging.desk import FIRST, MERGE_ENABLED_POLICY, SECOND, THIRD, MergeHarness, build_store
 from tests.features.pulls.merging.merging_harness import push_to_main
@@ -94,9 +94,9 @@ def test_conflict_in_an_agents_pull_request_is_left_to_an_agent():
     night.settle()
     pull = night.join(night.job())
     night.settle()
-    pinned = PinnedPull(night.get_item_id(pull), "", "", MergeStage.CONFLICT)
+    requested = RequestedPull(night.get_item_id(pull), "", "", MergeStage.CONFLICT)
     for language in Language:
-        assert "agent" in describe_stage(pinned, build_audience(night), language)
+        assert "agent" in describe_stage(requested, build_audience(night), language)
 
 
 def test_terminal_names_a_conflict_and_suggests_no_option_in_vain(monkeypatch, capfd):

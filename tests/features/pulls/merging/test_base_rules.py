@@ -24,7 +24,7 @@ MERGE, SQUASH, REBASE = MergeMethod.MERGE, MergeMethod.SQUASH, MergeMethod.REBAS
 ONLY_REBASE = BaseDemands(MethodOptions((REBASE,)))
 UNSIGNED = BaseDemands(unsigned_commits=("abcdef0123",))
 PINS = (LibraryPin(LIB.repo, "npm", "lib", PinKind.COMMIT),)
-BEHIND = {"state": "behind", "pinned": {"may_update": True}}
+BEHIND = {"state": "behind", "requested": {"may_update": True}}
 TURN = wait("turn", LIB)
 
 
@@ -64,7 +64,7 @@ DEPENDENTS = {
     "no right for its workflow": ({"lacks_workflow_right": True}, stop("forbidden", "no-workflow-right")),
     "approved until a push": ({"demands": BaseDemands(push_voids_approvals=True)}, TURN),
     "approved until its pin moves": (
-        {"demands": BaseDemands(push_voids_approvals=True), "pinned": {"pins": PINS}},
+        {"demands": BaseDemands(push_voids_approvals=True), "requested": {"pins": PINS}},
         stop("protected", "pin-voids-approval"),
     ),
 }

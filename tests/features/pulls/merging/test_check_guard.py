@@ -88,13 +88,17 @@ CHECKS = {
         wait("checks-missing", running_checks=("b",), **A),
     ),
     "not overdue after a late end of the draft": (
-        {"checks": make_checks(a="running", expected=["b"]), "pinned": {"ready_at": ASKED_AT + 1}},
+        {"checks": make_checks(a="running", expected=["b"]), "requested": {"ready_at": ASKED_AT + 1}},
         OVERDUE,
         wait("checks-running", **A),
     ),
     "skipped on what is still a draft": ({"checks": skip_on_draft(ready_at=FOREVER)}, NOW, MAY_START),
     "skipped on the draft that a person ended": ({"checks": skip_on_draft(ready_at=NOW - 119_999)}, NOW, MAY_START),
-    "skipped on the draft that ecos ended": ({"checks": skip_on_draft(), "pinned": {"ready_at": NOW}}, NOW, MAY_START),
+    "skipped on the draft that ecos ended": (
+        {"checks": skip_on_draft(), "requested": {"ready_at": NOW}},
+        NOW,
+        MAY_START,
+    ),
     "skipped in the draft's last second": ({"checks": skip_on_draft(ready_at=ASKED_AT)}, OVERDUE, MAY_START),
     "not started in two minutes": ({"checks": skip_on_draft(ready_at=NOW - 120_000)}, NOW, None),
     "skipped again": ({"checks": skip_on_draft(make_check("a", "skipped", NOW), ready_at=NOW - 1)}, NOW, None),
@@ -109,7 +113,7 @@ CHECKS = {
         None,
     ),
     "passed after it was skipped": ({"checks": skip_on_draft(make_check("a", "passed"), ready_at=NOW)}, NOW, None),
-    "waived": ({"checks": FAILURE, "pinned": {"despite_checks": True}}, NOW, None),
+    "waived": ({"checks": FAILURE, "requested": {"despite_checks": True}}, NOW, None),
 }
 
 

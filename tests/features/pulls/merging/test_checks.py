@@ -169,10 +169,10 @@ def test_merge_repairs_and_reviews_agree_on_the_checks_of_a_commit(name, polls, 
     assert bool(list_repairable_failures(desk.get_item_id(FIRST), desk.state)) == story.needs_repair
 
     desk.merge(FIRST)
-    (pinned,) = MERGE_REQUESTS.of(desk.state)[desk.get_item_id(FIRST)].pulls
+    (requested,) = MERGE_REQUESTS.of(desk.state)[desk.get_item_id(FIRST)].pulls
     assert desk.list_merged() == ([] if story.cause else [FIRST])
-    assert not story.cause or pinned.note.cause == story.cause
-    assert pinned.has_stopped == ("failed" in story.shown)
+    assert not story.cause or requested.note.cause == story.cause
+    assert requested.has_stopped == ("failed" in story.shown)
     show_review(review)
     for check in story.shown.values():
         assert f"`{check}`" in read_note(desk)

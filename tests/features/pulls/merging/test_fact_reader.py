@@ -377,7 +377,7 @@ def test_pull_request_needs_the_library_that_stood_in_although_no_dependency_is_
 
 
 @pytest.mark.parametrize(
-    ("pinned", "parent", "is_only_pins", "is_covered"),
+    ("requested", "parent", "is_only_pins", "is_covered"),
     [
         ({"pins": (LIBRARY_PIN,)}, HEAD, True, True),
         ({"pins": (LIBRARY_PIN,)}, HEAD, False, False),
@@ -387,14 +387,14 @@ def test_pull_request_needs_the_library_that_stood_in_although_no_dependency_is_
     ],
 )
 def test_new_head_is_covered_only_if_a_runner_tested_it_and_it_moves_announced_pins(
-    pinned, parent, is_only_pins, is_covered, monkeypatch
+    requested, parent, is_only_pins, is_covered, monkeypatch
 ):
     async def read_diff(remote, *commits_and_packages):
         assert commits_and_packages == (HEAD, NEW, [("uv", "lib")], "main")
         return set() if is_only_pins else None
 
     monkeypatch.setattr("bot.features.pulls.merging.predicting.fact_reader.fetch_package_changes", read_diff)
-    desk = CannedDesk(pin(**pinned), answers={PULL: show_pull(head=NEW)})
+    desk = CannedDesk(pin(**requested), answers={PULL: show_pull(head=NEW)})
     if parent:
         desk.put(PULL_TESTS, LIB, PullTests((CommitResult(NEW, TIP, "kilo", moved_from=parent),)))
     assert desk.judge() == (AnnouncedCommit(NEW) if is_covered else stop("new-commit"))

@@ -152,9 +152,9 @@ def test_pin_that_a_runner_reports_and_pushes_during_a_look_does_not_stop_the_me
     monkeypatch.setattr(fact_reader, "_is_announced_pin", is_reported)
     desk.settle()
 
-    (pinned,) = MERGE_REQUESTS.of(desk.state)[pull].pulls
+    (requested,) = MERGE_REQUESTS.of(desk.state)[pull].pulls
     assert not pushes
-    assert (pinned.stage, pinned.head) == ("merged", desk.world.store.issues[pull].branch.head)
+    assert (requested.stage, requested.head) == ("merged", desk.world.store.issues[pull].branch.head)
 
 
 def test_merge_that_github_refuses_stops_the_merges_that_depend_on_it():
@@ -168,7 +168,9 @@ def test_base_that_moves_during_the_write_is_judged_again(monkeypatch):
     pushed = []
     change_during_write(desk, lambda _: pushed.append(push_to_main(desk, FIRST)), "/check-runs", monkeypatch)
     desk.merge(FIRST)
-    assert [pinned.judged_base for pinned in MERGE_REQUESTS.of(desk.state)[desk.get_item_id(FIRST)].pulls] == pushed
+    assert [
+        requested.judged_base for requested in MERGE_REQUESTS.of(desk.state)[desk.get_item_id(FIRST)].pulls
+    ] == pushed
     calls = [entry for entry in desk.world.journal if isinstance(entry, Requested) and entry.method == "PUT"]
     assert len(calls) == 1
 

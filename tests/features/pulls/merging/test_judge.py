@@ -37,10 +37,10 @@ from tests.features.pulls.merging.judge_harness import (
 MERGE = ReadyToMerge("tip")
 CONFLICT = {"mergeable": False}
 UNKNOWN = {"mergeable": None}
-JUST_READY = {"pinned": {"ready_at": NOW}, "pushed_at": NOW - 15_000}
+JUST_READY = {"requested": {"ready_at": NOW}, "pushed_at": NOW - 15_000}
 JUST_CHANGED = {"shown": {"updated_at": NOW}, "checks": make_checks(), "pushed_at": NOW - 15_000}
-DRAFT = {"shown": {"is_draft": True}, "state": "draft", "pinned": {"ready_at": 0}}
-BEHIND = {"state": "behind", "pinned": {"may_update": True}}
+DRAFT = {"shown": {"is_draft": True}, "state": "draft", "requested": {"ready_at": 0}}
+BEHIND = {"state": "behind", "requested": {"may_update": True}}
 WAIVED = {"despite_checks": True}
 FAILING = make_checks(tests="failed", began=ASKED_AT)
 RUNNING = make_checks(tests="running")
@@ -85,15 +85,15 @@ ONE_PULL = {
     "announced commit": ({"shown": {"head": "new"}, "announced": AnnouncedCommit("new")}, AnnouncedCommit("new")),
     "conflict": ({"shown": CONFLICT}, stop("conflict")),
     "conflicts unknown": ({"shown": UNKNOWN}, WAIT_FOR_GITHUB),
-    "cancelled": ({"pinned": {"stage": MergeStage.CANCELLED}}, stop("cancelled")),
+    "cancelled": ({"requested": {"stage": MergeStage.CANCELLED}}, stop("cancelled")),
     "merged before its cancellation": (
-        {"pinned": {"stage": MergeStage.CANCELLED}, "shown": {"merge_commit": "m"}},
+        {"requested": {"stage": MergeStage.CANCELLED}, "shown": {"merge_commit": "m"}},
         Merged("m"),
     ),
     "changes requested": ({"is_overruled": True}, stop("changes-requested")),
     "repair pending": ({"repair_at": ISSUE}, stop("changes-requested", "repair-pending", ISSUE)),
     "removed commit in a draft": ({"removed_commits": REMOVED, **DRAFT}, REMOVED),
-    "removed commit, despite checks": ({"removed_commits": REMOVED, "pinned": WAIVED}, REMOVED),
+    "removed commit, despite checks": ({"removed_commits": REMOVED, "requested": WAIVED}, REMOVED),
     "removed commit in a merge queue": ({"removed_commits": REMOVED, **IN_QUEUE}, REMOVED),
     "needs one that does not come first": ({"needs": (OTHER,)}, stop("dependency", "dependency-stopped", OTHER)),
     "obstacle": ({"has_unmet_obstacle": True}, stop("dependency")),
@@ -103,8 +103,8 @@ ONE_PULL = {
     "no right to end a draft": ({"refusal": MergeStage.NO_RIGHT, **DRAFT}, stop("no-right")),
     "draft": (DRAFT, MarkReady()),
     "draft again": ({"shown": {"is_draft": True}}, stop("draft")),
-    "just ready": ({"pinned": {"ready_at": NOW - 14_999}}, WAIT),
-    "ready for 15 seconds": ({"pinned": {"ready_at": NOW - 15_000}}, MERGE),
+    "just ready": ({"requested": {"ready_at": NOW - 14_999}}, WAIT),
+    "ready for 15 seconds": ({"requested": {"ready_at": NOW - 15_000}}, MERGE),
     "just ready after an old push": (JUST_READY, WAIT),
     "just ready without CI": ({**JUST_READY, "lacks_ci": True}, MERGE),
     "just pushed without CI": ({**JUST_READY, "lacks_ci": True, "pushed_at": NOW - 14_999}, WAIT),
@@ -121,8 +121,8 @@ ONE_PULL = {
         hold_for_branch("dependency", "branch-untested"),
     ),
     "overtaken before the request": ({"landings": land("untested", landed_on="push", entry=REQUEST_ENTRY)}, MERGE),
-    "red branch waived": ({"landings": land("red"), "pinned": WAIVED}, MERGE),
-    "unread branch waived": ({"landings": land("unread"), "pinned": WAIVED}, WAIT),
+    "red branch waived": ({"landings": land("red"), "requested": WAIVED}, MERGE),
+    "unread branch waived": ({"landings": land("unread"), "requested": WAIVED}, WAIT),
     "test due": ({"test": TEST_DUE}, TEST_DUE),
     "test due while checks run": ({"test": TEST_DUE, "checks": RUNNING}, TEST_DUE),
     "test failed": ({"test": TEST_FAILED}, TEST_FAILED),
@@ -137,14 +137,14 @@ ONE_PULL = {
     "pin fails": ({"pin_stage": PinStage.FAILS}, stop("dependency")),
     "check failed": ({"checks": FAILING}, FAILED),
     "check running": ({"checks": RUNNING}, STILL_RUNNING),
-    "check waived": ({"checks": FAILING, "pinned": WAIVED}, MERGE),
+    "check waived": ({"checks": FAILING, "requested": WAIVED}, MERGE),
     "check failed before its pin": (
         {"checks": FAILING, "dependency_merged_at": FOREVER},
         wait("checks-to-rerun", names=["tests"]),
     ),
     "behind": ({"state": "behind"}, stop("behind")),
     "update": (BEHIND, UpdateBranch()),
-    "no update while up to date": ({"pinned": {"may_update": True}}, MERGE),
+    "no update while up to date": ({"requested": {"may_update": True}}, MERGE),
     "update while checks run": ({**BEHIND, "checks": RUNNING}, UpdateBranch()),
     "no update hides a failure": ({**BEHIND, "checks": FAILING}, FAILED),
     "update queued": ({**BEHIND, "queue": QUEUED}, QUEUED),
@@ -179,7 +179,7 @@ def test_despite_checks_overrides_no_other_guard(facts, next_move):
     ],
 )
 def test_request_ends_after_a_day_or_when_merging_is_turned_off(more, next_move):
-    assert find_next_move(LIB, make_merge(make_pull(pinned={"note": TEST_DUE.note}), **more)) == next_move
+    assert find_next_move(LIB, make_merge(make_pull(requested={"note": TEST_DUE.note}), **more)) == next_move
 
 
 def list_reads(pull, make_facts):
@@ -221,8 +221,8 @@ def test_next_move_rests_only_on_what_was_read_and_nothing_else_is_read(facts, n
 
 
 def make_library(pull=LIB, dependents=(APP,), **facts):
-    pinned = {"dependents": dependents, **facts.pop("pinned", {})}
-    return make_pull(pull, pinned=pinned, dependents=frozenset(dependents), **facts)
+    requested = {"dependents": dependents, **facts.pop("requested", {})}
+    return make_pull(pull, requested=requested, dependents=frozenset(dependents), **facts)
 
 
 def make_dependent(pull=APP, needs=(LIB,), **facts):
@@ -261,7 +261,7 @@ DEPENDENT = {
     "unseen check": ({"state": "unstable"}, wait("unstable")),
     "rehearsal of its pins has failed": ({"awaits_pin_repair": True}, stop("checks-failed", "pins-failed")),
     "failed rehearsal despite checks": (
-        {"awaits_pin_repair": True, "pinned": WAIVED},
+        {"awaits_pin_repair": True, "requested": WAIVED},
         stop("checks-failed", "pins-failed"),
     ),
     "pin to come": ({"pin_stage": PinStage.UNMERGED}, TURN),
@@ -321,14 +321,14 @@ def test_pull_requests_are_not_related_through_a_dependent_that_was_left_out():
 )
 def test_library_stops_with_its_dependent(stage, next_move):
     assert (
-        find_next_move(LIB, make_merge(make_library(), make_pull(APP, pinned={"stage": MergeStage(stage)})))
+        find_next_move(LIB, make_merge(make_library(), make_pull(APP, requested={"stage": MergeStage(stage)})))
         == next_move
     )
 
 
 def test_library_names_the_dependent_that_is_the_cause_and_no_unrelated_stop():
     stages = {OTHER: MergeStage.CONFLICT, APP: MergeStage.DEPENDENCY, SITE: MergeStage.CONFLICT}
-    stopped = [make_pull(pull, pinned={"stage": stage}) for pull, stage in stages.items()]
+    stopped = [make_pull(pull, requested={"stage": stage}) for pull, stage in stages.items()]
     merge = make_merge(make_library(dependents=(APP, SITE)), *stopped)
     assert find_next_move(LIB, merge) == stop("dependency", "dependent-stopped", SITE)
 
@@ -353,7 +353,7 @@ LEFT_OUT = {
 def test_dependent_that_was_left_out_stops_its_library_only_if_it_is_broken(facts, despite_checks, next_move):
     others = [make_pull(SITE, shown={"is_open": False}), make_pull(APP, **facts)]
     library = make_library(dependents=(OTHER, SITE, APP))
-    merged = make_pull(OTHER, pinned={"stage": MergeStage.MERGED}, shown=CONFLICT)
+    merged = make_pull(OTHER, requested={"stage": MergeStage.MERGED}, shown=CONFLICT)
     assert find_next_move(LIB, make_merge(library, merged, left_out=others, despite_checks=despite_checks)) == next_move
 
 
@@ -383,7 +383,7 @@ REQUIRED_FAILURE = {"state": "blocked", "checks": make_checks(tests="failed", re
 LACKS_TESTS = stop("protected", "required-checks-failed", names=["tests"])
 LASTING_WAITS = {
     "required check to run again": ({**REQUIRED_FAILURE, "dependency_merged_at": NOW}, RERUN),
-    "its rerun is waived": ({**REQUIRED_FAILURE, "dependency_merged_at": NOW, "pinned": WAIVED}, LACKS_TESTS),
+    "its rerun is waived": ({**REQUIRED_FAILURE, "dependency_merged_at": NOW, "requested": WAIVED}, LACKS_TESTS),
     "review missing beside a rerun": (
         {"state": "blocked", "checks": FAILING, "dependency_merged_at": NOW},
         stop("protected"),

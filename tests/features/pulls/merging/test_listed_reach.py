@@ -37,8 +37,10 @@ def make_desk(comparison, *, has_user=True, unread=None):
 
 
 def list_reach(desk, **options):
-    (pinned,) = asyncio.run(fetch_merge_listing(LIB, desk.audience, desk.send, **options)).pin_pulls(desk.state)
-    return pinned.reach
+    (requested,) = asyncio.run(fetch_merge_listing(LIB, desk.audience, desk.send, **options)).build_requested_pulls(
+        desk.state
+    )
+    return requested.reach
 
 
 def count_comparisons(desk):

@@ -61,13 +61,13 @@ def request(desk, *shown, by=ANNA, waived=(), **arguments):
 
 
 def test_request_takes_only_the_shown_pull_requests():
-    [pinned] = request(make_plan(), SHOWN_LIB).pulls
-    assert (pinned.pull, pinned.head, pinned.despite_checks) == (LIB, HEAD, False)
+    [requested] = request(make_plan(), SHOWN_LIB).pulls
+    assert (requested.pull, requested.head, requested.despite_checks) == (LIB, HEAD, False)
 
 
 def test_waiver_is_only_for_the_named_pull_request():
     made = request(make_plan(), SHOWN_LIB, SHOWN_APP, waived=[APP])
-    assert {pinned.pull: made.skips_tests(pinned) for pinned in made.pulls} == {LIB: False, APP: True}
+    assert {requested.pull: made.skips_tests(requested) for requested in made.pulls} == {LIB: False, APP: True}
 
 
 @pytest.mark.parametrize(("listed_at", "informed_at"), [(NOW - 5, NOW - 5), (NOW + 5, NOW), (0, NOW)])
@@ -143,8 +143,8 @@ def test_pull_request_has_dropped_work_until_that_is_reverted(rows, issues):
 
 def test_announced_test_holds_although_its_runner_has_left():
     desk = make_plan((AGENTS, "coder", Agent("coder")))
-    [pinned] = request(desk, ShownPull("acme/lib#9", HEAD, "main", tester="coder")).pulls
-    assert pinned.test_plan.profile == "coder"
+    [requested] = request(desk, ShownPull("acme/lib#9", HEAD, "main", tester="coder")).pulls
+    assert requested.test_plan.profile == "coder"
 
 
 def test_command_without_ci_asks_for_the_plan_again_and_repeats_no_option_that_skips_a_test():

@@ -32,17 +32,17 @@ LIBRARY = RepoName("gerivdb", "DevTools")
 SETTING_NAMES = ("merge_commit", "squash_merge", "rebase_merge")
 
 
-def make_desk(*pinned, answers=(), base="develop"):
+def make_desk(*requested, answers=(), base="develop"):
     """Return a GitHub whose library has ``develop`` at ``NEW``, and a policy that names ``base`` for it."""
-    desk = CannedDesk(*pinned, answers={"lib/branches/develop": show_branch(NEW), **dict(answers)})
+    desk = CannedDesk(*requested, answers={"lib/branches/develop": show_branch(NEW), **dict(answers)})
     bases = (BaseBranch(RepoName("acme", "lib"), base),) if base else ()
     desk.state.policy = Policy(merge=True, base_branches=bases)
     return desk
 
 
 def list_library(desk):
-    (pinned,) = asyncio.run(fetch_merge_listing(LIB, desk.audience, desk.send)).pin_pulls(desk.state)
-    return pinned
+    (requested,) = asyncio.run(fetch_merge_listing(LIB, desk.audience, desk.send)).build_requested_pulls(desk.state)
+    return requested
 
 
 @pytest.mark.parametrize(
@@ -56,8 +56,8 @@ def list_library(desk):
     ],
 )
 def test_only_the_base_and_the_default_branch_finish_work(base, into, is_side, digest):
-    pinned = list_library(make_desk(answers={"lib/pulls/9": show_pull(base=into)}, base=base))
-    assert (pinned.is_for_side_branch, pinned.base_digest) == (is_side, digest)
+    requested = list_library(make_desk(answers={"lib/pulls/9": show_pull(base=into)}, base=base))
+    assert (requested.is_for_side_branch, requested.base_digest) == (is_side, digest)
 
 
 @pytest.mark.parametrize(
@@ -93,7 +93,7 @@ def test_large_list_recalls_the_base_of_each_pull_request(into, listed):
 )
 def test_result_counts_only_on_the_branch_that_the_librarys_pull_request_goes_into(pulls, base, tested_on):
     desk = make_desk(pulls[-1], base=base, answers={f"lib/compare/{HEAD}...{tip}": 404 for tip in (TIP, NEW)})
-    heads = [pinned.head for pinned in pulls if pinned.pull == LIB]
+    heads = [requested.head for requested in pulls if requested.pull == LIB]
 
     def counts(commit):
         files = FilesAfterMerges(desk.make_candidate(), pulls, desk.send, "", is_sibling=True)

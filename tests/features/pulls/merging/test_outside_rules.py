@@ -6,7 +6,7 @@ from copy import replace
 import pytest
 
 from bot.basics.vocabulary import ChangeReach, Language, PinKind, Visibility
-from bot.features.pulls.merging.findings.listing import MergeScope, list_warnings, pin_known_pulls
+from bot.features.pulls.merging.findings.listing import MergeScope, build_known_requested_pulls, list_warnings
 from bot.features.pulls.merging.findings.warnings import word_warnings
 from bot.features.pulls.merging.outside.announcing import add_outside_users, list_pulls_reaching
 from bot.features.pulls.merging.outside.guard import judge_user_tests
@@ -39,9 +39,9 @@ def add_use(desk, user, library, *, follows=True):
     desk.put(MANIFEST_SUMMARIES, user.repo, ManifestSummary(uses=(use,)))
 
 
-def make_desk(*pinned, tests=()):
+def make_desk(*requested, tests=()):
     """Return a desk on which ``app`` follows ``lib``."""
-    desk = CannedDesk(*pinned)
+    desk = CannedDesk(*requested)
     names = tuple(repository.snapshot.name for repository in desk.state.repositories.values())
     desk.state.policy = replace(desk.state.policy, agents=(Agent("coder", repositories=names),))
     add_use(desk, APP, LIB)
@@ -146,7 +146,7 @@ def test_merge_of_a_library_names_the_visible_repositories_with_unread_manifests
         audience = Audience(desk.state, lambda _: None, "", desk.state.repositories[LIB.repo].snapshot, desk.now)
         in_merge, in_review = (
             word_warnings(list_warnings(MergeScope(pulls), audience), audience, language)
-            for pulls in ([pin(), pin(APP)], pin_known_pulls([LIB, APP], audience))
+            for pulls in ([pin(), pin(APP)], build_known_requested_pulls([LIB, APP], audience))
         )
         assert in_review == in_merge
         return {warning.item: warning.words for warning in in_merge}
@@ -161,7 +161,7 @@ def test_merge_of_a_library_names_the_visible_repositories_with_unread_manifests
 
 
 @pytest.mark.parametrize(
-    ("reach", "pinned", "reached"),
+    ("reach", "requested", "reached"),
     [
         ("all-users", pin(), {"app", "site", "other"}),
         ("checkouts", pin(), {"other"}),
@@ -169,13 +169,13 @@ def test_merge_of_a_library_names_the_visible_repositories_with_unread_manifests
         ("no-user", pin(pins=(LibraryPin(SITE.repo, "uv", "site", PinKind.COMMIT),)), {"app", "site", "other"}),
     ],
 )
-def test_users_are_named_and_tested_only_if_the_read_change_can_reach_them(reach, pinned, reached):
+def test_users_are_named_and_tested_only_if_the_read_change_can_reach_them(reach, requested, reached):
     desk = make_desk()
     add_use(desk, SITE, APP)
     add_use(desk, OTHER, LIB, follows=False)  # A submodule.
-    pinned = replace(pinned, reach=ChangeReach(reach))
+    requested = replace(requested, reach=ChangeReach(reach))
 
-    (listed,) = add_outside_users([pinned], desk.state, lambda _: True, (REGISTRATION,))
+    (listed,) = add_outside_users([requested], desk.state, lambda _: True, (REGISTRATION,))
 
     assert {NAMES[user.repo] for user in listed.outside_users} == reached
     assert listed.spares_followers is ("app" not in reached)

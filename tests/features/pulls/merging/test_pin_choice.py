@@ -202,4 +202,4 @@ def test_comment_names_a_release_only_of_a_pinned_library():
         desk.comment_and_settle("anna", desk.plan, "/ecos merge --release shop-lib=v1.1.0")
 
     (request,) = MERGE_REQUESTS.of(desk.state).values()
-    assert [pin.release for pinned in request.pulls for pin in pinned.pins] == ["1.1.0"]
+    assert [pin.release for requested in request.pulls for pin in requested.pins] == ["1.1.0"]

@@ -61,11 +61,11 @@ def test_move_may_differ_from_its_rehearsal_only_in_the_versions_of_libraries(ch
 )
 def test_release_must_be_the_named_one_or_else_newer(named, version, is_covered):
     changes = [PackageChange("other", "1.2", "registry", is_removed=True), PackageChange("other", version, "registry")]
-    pinned = replace(PINNED, pins=(replace(PINS[1], release=named),))
-    assert list_unshown_changes(changes, pinned) == ([] if is_covered else changes[1:])
+    requested = replace(PINNED, pins=(replace(PINS[1], release=named),))
+    assert list_unshown_changes(changes, requested) == ([] if is_covered else changes[1:])
 
 
-def make_desk(pinned=PINNED, **library_pull):
+def make_desk(requested=PINNED, **library_pull):
     """Return a GitHub whose library has the commits ``MAIN``, and ``SIDE`` on a branch after the merge."""
     histories = {commit: MAIN[: position + 1] for position, commit in enumerate(MAIN)} | {SIDE: [OLD, MERGE, SIDE]}
     merged = {"merged_at": format_time(NOW), "merge_commit_sha": MERGE, **library_pull}
@@ -74,7 +74,7 @@ def make_desk(pinned=PINNED, **library_pull):
         for second, other_history in histories.items():
             common = [commit for commit in history if commit in other_history]
             answers[f"lib/compare/{first}...{second}"] = {"merge_base_commit": {"sha": common[-1]}}
-    desk = CannedDesk(pinned, answers=answers)
+    desk = CannedDesk(requested, answers=answers)
     stood_in = CommitResult(HEAD, TIP, "kilo", stand_ins=(UsedStandIn(PINS[0], (LIB,)),))
     desk.put(PULL_TESTS, APP, PullTests((stood_in, CommitResult(NEW, TIP, "kilo", moved_from=HEAD))))
     return desk
@@ -94,9 +94,9 @@ COMMITS = {
 @pytest.mark.parametrize(("commit", "library_pull", "is_covered"), **list_rows(COMMITS))
 def test_pin_must_name_the_merge_or_a_descendant_on_the_default_branch(commit, library_pull, is_covered, was_shown):
     changes = (replace(LIBRARY, version=commit),)
-    pinned = replace(PINNED, rehearsal=PinRehearsal(changes=changes) if was_shown else None)
-    desk = make_desk(pinned, **library_pull)
-    assert asyncio.run(are_changes_covered(changes, pinned, desk.state, desk.send)) is is_covered
+    requested = replace(PINNED, rehearsal=PinRehearsal(changes=changes) if was_shown else None)
+    desk = make_desk(requested, **library_pull)
+    assert asyncio.run(are_changes_covered(changes, requested, desk.state, desk.send)) is is_covered
 
 
 @pytest.mark.parametrize(("base", "is_covered"), [("develop", True), ("other", False)])
@@ -111,11 +111,11 @@ def test_pin_may_name_a_commit_of_the_base_that_the_policy_names(base, is_covere
     ("toolchain", "tagged", "is_covered"), [("go", MERGE, True), ("go", OLD, False), ("uv", MERGE, False)]
 )
 def test_only_go_may_name_the_merge_by_its_tag(toolchain, tagged, is_covered):
-    pinned = replace(PINNED, pins=(replace(PINS[0], toolchain=toolchain),))
-    desk = make_desk(pinned)
+    requested = replace(PINNED, pins=(replace(PINS[0], toolchain=toolchain),))
+    desk = make_desk(requested)
     desk.answers["lib/compare/v1.1.0...v1.1.0"] = {"merge_base_commit": {"sha": tagged}}
     changes = [replace(LIBRARY, version="1.1.0")]
-    assert asyncio.run(are_changes_covered(changes, pinned, desk.state, desk.send)) is is_covered
+    assert asyncio.run(are_changes_covered(changes, requested, desk.state, desk.send)) is is_covered
 
 
 @pytest.mark.parametrize(("rehearsal", "next_move"), [(SHOWN, AnnouncedCommit(NEW)), (None, stop("new-commit"))])

@@ -67,9 +67,9 @@ def render_comment(desk, message):
 @pytest.mark.parametrize(("rehearsal", "more", "words"), **list_rows(FATES))
 def test_list_announces_the_fate_of_each_pin(rehearsal, more, words):
     desk = CannedDesk()
-    pinned = plan(desk, rehearsal, **more)
-    assert words in announce_pins(pinned, PinReader(desk.audience, Language.ENGLISH))
-    assert words not in announce_pins(pinned, PinReader(desk.audience, Language.FRENCH)) or rehearsal.has_failed
+    requested = plan(desk, rehearsal, **more)
+    assert words in announce_pins(requested, PinReader(desk.audience, Language.ENGLISH))
+    assert words not in announce_pins(requested, PinReader(desk.audience, Language.FRENCH)) or rehearsal.has_failed
 
 
 def test_list_cuts_only_plain_upgrades_and_the_review_shows_all(capsys):
@@ -77,8 +77,8 @@ def test_list_cuts_only_plain_upgrades_and_the_review_shows_all(capsys):
     upgrades = [change for index in range(10) for change in make_upgrade(f"a{index}")]
     rehashed = PackageChange("zip", "1", "index", "other")
     changes = (*upgrades, NEW_SOURCE, rehashed, replace(rehashed, is_removed=True))
-    pinned = plan(desk, make_rehearsal("moves", changes=changes, needs_review=True))
-    source, packages, review = list_pin_side_effects(pinned, PinReader(desk.audience, Language.ENGLISH))
+    requested = plan(desk, make_rehearsal("moves", changes=changes, needs_review=True))
+    source, packages, review = list_pin_side_effects(requested, PinReader(desk.audience, Language.ENGLISH))
     assert source.is_warning
     assert "`leftpad` `3.0` (new), `zip` `1` (same version, other files), `a0` `1.0` → `2.0`" in packages.words
     assert "and 2 more" in packages.words
@@ -91,15 +91,15 @@ def test_list_cuts_only_plain_upgrades_and_the_review_shows_all(capsys):
 
 def test_name_from_a_runner_stays_one_span_of_code():
     desk = CannedDesk()
-    pinned = plan(desk, make_rehearsal("moves", stale_files=("a`\n@anna",)))
-    assert "``a` @anna``" in render_comment(desk, MergeAccepted((pinned,)))
+    requested = plan(desk, make_rehearsal("moves", stale_files=("a`\n@anna",)))
+    assert "``a` @anna``" in render_comment(desk, MergeAccepted((requested,)))
 
 
 @pytest.mark.parametrize("private", [LIB, APP])
 def test_thread_that_may_only_name_a_repository_is_shown_no_names_from_its_files(private):
     desk = CannedDesk()
-    pinned = plan(desk, make_rehearsal("moves", changes=(NEW_SOURCE,), stale_files=("Dockerfile",)))
-    stopped = replace(pinned, stage=MergeStage.CHECKS_FAILED, note=MergeNote(MergeCause.PINS_CHANGED, ("rightpad",)))
+    requested = plan(desk, make_rehearsal("moves", changes=(NEW_SOURCE,), stale_files=("Dockerfile",)))
+    stopped = replace(requested, stage=MergeStage.CHECKS_FAILED, note=MergeNote(MergeCause.PINS_CHANGED, ("rightpad",)))
     names = ("leftpad", "Dockerfile", "shop-lib", "rightpad")
     assert all(name in render_comment(desk, MergeAccepted((stopped,))) for name in names)
     group = [desk.state.repositories[pull.repo].snapshot for pull in (private, SITE)]

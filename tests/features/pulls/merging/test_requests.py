@@ -169,10 +169,12 @@ SHOWN = ShownPull("acme/lib#9", HEAD, "main")
 
 def test_confirmed_list_requests_only_what_was_shown_and_overrides_only_what_was_named():
     request = confirm(make_plan(), SHOWN, listed_at=ASKED_AT)
-    assert [(pinned.pull, pinned.head, pinned.despite_checks) for pinned in request.pulls] == [(LIB, HEAD, False)]
+    assert [(requested.pull, requested.head, requested.despite_checks) for requested in request.pulls] == [
+        (LIB, HEAD, False)
+    ]
     assert (request.by, request.at, request.informed_at, request.despite_checks) == (ANNA, NOW, ASKED_AT, False)
     request = confirm(make_plan(), SHOWN, replace(SHOWN, item="acme/app#9"), waived=[APP], listed_at=NOW + 1)
-    assert [pinned.despite_checks for pinned in request.pulls] == [False, True]
+    assert [requested.despite_checks for requested in request.pulls] == [False, True]
     assert request.informed_at == NOW
 
 
@@ -244,9 +246,9 @@ STEPS = {
 }
 
 
-@pytest.mark.parametrize(("pinned", "step", "is_written"), **list_rows(STEPS))
-def test_only_the_step_to_merge_a_waiting_pull_request_of_the_current_request_is_written(pinned, step, is_written):
-    desk = CannedDesk(pin(**pinned))
+@pytest.mark.parametrize(("requested", "step", "is_written"), **list_rows(STEPS))
+def test_only_the_step_to_merge_a_waiting_pull_request_of_the_current_request_is_written(requested, step, is_written):
+    desk = CannedDesk(pin(**requested))
     due = replace(MergeStepDue(SITE, ASKED_AT, LIB, MergeStage.WAITING, base_commit=TIP), **step)
     decision = decide_merging(due, Situation("cause", DecisionObservations(NOW, desk.state.app), desk.state))
     assert bool(decision.actions) is is_written
@@ -264,8 +266,8 @@ def test_only_the_step_to_merge_a_waiting_pull_request_of_the_current_request_is
 )
 @pytest.mark.parametrize("stage", [MergeStage.WAITING, MergeStage.CANCELLED])
 def test_step_changes_only_its_own_pull_request_and_only_while_that_waits(fact, changes, stage):
-    pinned = pin(stage=stage, pins=(LibraryPin(APP.repo, "uv", "app", PinKind.COMMIT),))
-    desk = CannedDesk(pinned, pin(APP))
+    requested = pin(stage=stage, pins=(LibraryPin(APP.repo, "uv", "app", PinKind.COMMIT),))
+    desk = CannedDesk(requested, pin(APP))
     desk.tell(fact)
-    changed = replace(pinned, **changes) if stage is MergeStage.WAITING else pinned
+    changed = replace(requested, **changes) if stage is MergeStage.WAITING else requested
     assert MERGE_REQUESTS.of(desk.state)[SITE].pulls == (changed, pin(APP))

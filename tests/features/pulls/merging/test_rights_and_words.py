@@ -115,7 +115,7 @@ def test_plan_lists_no_outsider_and_only_a_writers_own_branch_is_tested_or_updat
 
 
 @pytest.mark.parametrize(
-    ("shown", "pinned"),
+    ("shown", "requested"),
     [
         (show_pull(), pin()),
         (show_pull(draft=True), pin(ready_at=0)),
@@ -124,10 +124,10 @@ def test_plan_lists_no_outsider_and_only_a_writers_own_branch_is_tested_or_updat
     ],
     ids=["plain", "draft", "side branch", "behind"],
 )
-def test_list_pins_what_github_shows(shown, pinned):
+def test_list_pins_what_github_shows(shown, requested):
     desk = CannedDesk(answers={"lib/pulls/9": shown})
-    (listed,) = asyncio.run(fetch_merge_listing(LIB, desk.audience, desk.send)).pin_pulls(desk.state)
-    assert replace(listed, test_plan=pinned.test_plan) == pinned
+    (listed,) = asyncio.run(fetch_merge_listing(LIB, desk.audience, desk.send)).build_requested_pulls(desk.state)
+    assert replace(listed, test_plan=requested.test_plan) == requested
 
 
 @pytest.mark.parametrize(

@@ -20,13 +20,13 @@ from bot.findings.kinds import FindingKind
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.record.pins import PinRehearsal
-from bot.state.feature_tables.merges import PinnedPull
+from bot.state.feature_tables.merges import RequestedPull
 from bot.text.disarm import quote_disarmed
 from bot.text.escape import format_code_block, quote_as_code
 from tests.features.pulls.merging.desk import MergeHarness
 from tests.state.harness import ISSUE, PULL, build_state
 
-PINNED = PinnedPull(PULL, "head", "main")
+PINNED = RequestedPull(PULL, "head", "main")
 WEAKENED = Finding(FindingKind.EARLIER_TESTS_FAIL, PULL)
 
 

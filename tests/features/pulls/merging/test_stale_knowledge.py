@@ -100,8 +100,8 @@ def test_checks_get_time_to_appear_although_the_answer_to_marking_ready_was_lost
     desk = MergeHarness(draft=True, plan=faults)
     desk.end_checks(FIRST)
     desk.merge(FIRST)
-    (pinned,) = MERGE_REQUESTS.of(desk.state)[desk.get_item_id(FIRST)].pulls
-    assert 0 < pinned.ready_at <= desk.list_merges()[0].at - CHECKS_GRACE_PERIOD
+    (requested,) = MERGE_REQUESTS.of(desk.state)[desk.get_item_id(FIRST)].pulls
+    assert 0 < requested.ready_at <= desk.list_merges()[0].at - CHECKS_GRACE_PERIOD
 
 
 def test_comment_edited_into_a_merge_command_before_the_poll_is_ignored():

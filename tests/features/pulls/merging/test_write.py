@@ -1,4 +1,4 @@
-"""The write judges once more, and sends only what the watcher has just decided, for the pinned commit."""
+"""The write judges once more, and sends only what the watcher has just decided, for the expected head."""
 
 import asyncio
 
@@ -81,9 +81,9 @@ WRITES = {
 }
 
 
-@pytest.mark.parametrize(("pinned", "answers", "action", "sent", "stage"), **list_rows(WRITES))
-def test_write_is_sent_only_if_a_new_judgement_agrees(pinned, answers, action, sent, stage):
-    assert write(CannedDesk(pin(judged_base=TIP, **pinned), answers=answers), action) == (sent, stage)
+@pytest.mark.parametrize(("requested", "answers", "action", "sent", "stage"), **list_rows(WRITES))
+def test_write_is_sent_only_if_a_new_judgement_agrees(requested, answers, action, sent, stage):
+    assert write(CannedDesk(pin(judged_base=TIP, **requested), answers=answers), action) == (sent, stage)
 
 
 @pytest.mark.parametrize(

@@ -92,9 +92,7 @@ def begin_repair(
         repair,
         maker=repair.maker if call.by == TERMINAL_HOLDER or item == pull else call.by.agent,
         requests=tuple(
-            _pin_request_to_current_head(request, pull, state, now)
-            for request in repair.requests
-            if request.key in handed_causes
+            _set_expected_head(request, pull, state, now) for request in repair.requests if request.key in handed_causes
         )
         + tuple(postponed),
         handed=handed_causes,
@@ -105,7 +103,7 @@ def begin_repair(
     return *ended, claimed, RepairBegun(item, pull), *count_facts
 
 
-def _pin_request_to_current_head(request: Request, pull: IssueId, state: State, now: Instant) -> Request:
+def _set_expected_head(request: Request, pull: IssueId, state: State, now: Instant) -> Request:
     """Return ``request`` tied to the current head commit, unless it is tied to commits already.
 
     A push from now on then answers the request. The push of the previous repair does not, even if ecos learns

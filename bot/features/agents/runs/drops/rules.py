@@ -84,9 +84,9 @@ def begin_drop(effects: DropEffects, person: Actor, state: State, now: Instant) 
     yield DropChanged(issue, drop)
     note = build_drop_note([issue])
     for requested_item, request in sorted(MERGE_REQUESTS.of(state).items()):
-        for pinned in request.waiting_pulls:
-            if pinned.pull in (drop.pull, *drop.pulls_to_close):
-                yield MergeEnded(requested_item, pinned.pull, MergeStage.CANCELLED, note)
+        for requested in request.waiting_pulls:
+            if requested.pull in (drop.pull, *drop.pulls_to_close):
+                yield MergeEnded(requested_item, requested.pull, MergeStage.CANCELLED, note)
     joined_pulls = (find_joined_pull(dependent, state) for dependent in effects.built_on_it)
     pulls = sorted(set(filter(None, (drop.pull, *joined_pulls))))
     yield from (BasisDropped(item, issue) for item in (*effects.built_on_it, *pulls))
@@ -107,10 +107,10 @@ def _begin_plan_drop(
     issues = {part.issue for part in parts}
     pulls = {*effects.list_all_pulls_to_close()}
     for requested_item, request in sorted(MERGE_REQUESTS.of(state).items()):
-        for pinned in request.waiting_pulls:
-            if requested_item in issues or pinned.pull in pulls:
-                note = build_drop_note(sorted(issue for issue in issues if issue.repo == pinned.pull.repo) or [plan])
-                yield MergeEnded(requested_item, pinned.pull, MergeStage.CANCELLED, note)
+        for requested in request.waiting_pulls:
+            if requested_item in issues or requested.pull in pulls:
+                note = build_drop_note(sorted(issue for issue in issues if issue.repo == requested.pull.repo) or [plan])
+                yield MergeEnded(requested_item, requested.pull, MergeStage.CANCELLED, note)
     by = Provenance(person.id, person.login, Permission.WRITE)
     for draft in list_open_drafts(plan, state, DraftPurpose.SPLIT):
         yield DraftEnded(draft, DraftEndReason.REJECTED, by)

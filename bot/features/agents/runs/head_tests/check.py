@@ -158,7 +158,9 @@ def _list_pulls_with_changed_base_or_conflict(before: State, after: State) -> It
     for item in MERGE_REQUESTS.find_changed_keys(before, after):
         for request in filter(None, (MERGE_REQUESTS.of(state).get(item) for state in (before, after))):
             yield from (
-                pinned.pull for pinned in request.pulls if pinned.stage is MergeStage.CONFLICT or pinned.recheck
+                requested.pull
+                for requested in request.pulls
+                if requested.stage is MergeStage.CONFLICT or requested.recheck
             )
 
 

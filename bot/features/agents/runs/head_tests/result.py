@@ -122,11 +122,16 @@ def _has_reported_conflict(pull: IssueId, head: str, test: MergeTest | None, sta
     merge = find_merge_request(pull, state)
     if merge is None:
         return False
-    request, pinned = merge
+    request, requested = merge
     # A stop with a note is about a test, or about another pull request.
-    is_conflict = pinned.stage is MergeStage.CONFLICT and pinned.note is None and not pinned.is_mended
-    is_newer = test is None or test.entry < request.entry or pinned.recheck is not None
-    return is_conflict and is_newer and pinned.head == head and is_same_base(pinned.base_digest, find_base(pull, state))
+    is_conflict = requested.stage is MergeStage.CONFLICT and requested.note is None and not requested.is_mended
+    is_newer = test is None or test.entry < request.entry or requested.recheck is not None
+    return (
+        is_conflict
+        and is_newer
+        and requested.head == head
+        and is_same_base(requested.base_digest, find_base(pull, state))
+    )
 
 
 def _describe_failures(failures: NewFailures) -> HeadResult:

@@ -48,10 +48,10 @@ class _AwaitedTest(NamedTuple):
 
 def _list_awaited_tests(state: State) -> Iterator[_AwaitedTest]:
     of_merges = map_due_tests(state)
-    for pull, (request, pinned, test_request) in of_merges.items():
-        if (owner := pinned.test_plan.file_checker) and not find_fault_since(pull, request.entry, state):
+    for pull, (request, requested, test_request) in of_merges.items():
+        if (owner := requested.test_plan.file_checker) and not find_fault_since(pull, request.entry, state):
             job = describe_test_job(pull, owner, state, [other for other, _ in test_request.heads[:-1]])
-            yield _AwaitedTest(pull, pinned.head, job, request.at, CHECKS_FOR_FILES)
+            yield _AwaitedTest(pull, requested.head, job, request.at, CHECKS_FOR_FILES)
     for pull in list_due_pulls(state):
         ordered = HEAD_TEST_REQUESTS.of(state)[pull]
         if not find_fault_since(pull, ordered.entry, state):

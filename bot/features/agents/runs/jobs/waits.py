@@ -95,7 +95,7 @@ def _find_untold_request(pull: IssueId, wait: JobWait, state: State) -> IssueId 
     """Return the other thread in which a comment has asked for the job of ``wait``, until it was told of a wait."""
     requests = [(item, drop.by, drop.at) for item, drop in DROPS.of(state).items() if drop.pull == pull]
     for item, request in MERGE_REQUESTS.of(state).items():
-        requests += ((item, request.by, request.at) for pinned in request.waiting_pulls if pinned.pull == pull)
+        requests += ((item, request.by, request.at) for requested in request.waiting_pulls if requested.pull == pull)
     for item, person, asked_at in sorted(requests, key=itemgetter(0)):
         is_untold = asked_at == wait.since != TOLD_REQUESTS.of(state).get(item)
         if is_untold and person != DASHBOARD_OPERATOR and item != pull and item in state.items and pull in state.items:

@@ -68,7 +68,7 @@ def is_merge_requested(plan: IssueId, heads: PullHeads, state: State) -> bool:
     """Return whether ecos is to merge the plan or one of its open pull requests, however long that has to wait."""
     request = MERGE_REQUESTS.of(state).get(plan)
     merges = filter(None, (find_merge_request(pull, state) for pull, _ in heads))
-    return bool(request and request.waiting_pulls) or any(not pinned.has_stopped for _, pinned in merges)
+    return bool(request and request.waiting_pulls) or any(not requested.has_stopped for _, requested in merges)
 
 
 def decide_start(call: PlanReviewCalled, state: State, now: Instant) -> tuple[Fact, ...]:

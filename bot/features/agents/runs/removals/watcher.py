@@ -92,7 +92,9 @@ class BranchWatcher(FeatureWorker):
 def _list_due_reads(state: State, now: Instant) -> list[_DueRead]:
     # A request to merge knows of a push before a poll does.
     requested_heads = {
-        pinned.pull: pinned.head for request in MERGE_REQUESTS.of(state).values() for pinned in request.waiting_pulls
+        requested.pull: requested.head
+        for request in MERGE_REQUESTS.of(state).values()
+        for requested in request.waiting_pulls
     }
     due_reads = []
     for pull, delivered in map_delivered_work(state).items():

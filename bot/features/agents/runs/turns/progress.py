@@ -49,8 +49,8 @@ def can_work_go_on(work: WorkModel, live: LiveFacts) -> bool:
 def can_merge_go_on(request: MergeRequest, work: WorkModel) -> bool:
     """Return whether a pull request of ``request`` waits neither for a person nor for one that does."""
     held_pulls = list_pulls_without_runner(work.state)
-    for pinned in request.waiting_pulls:
-        pull = pinned.pull
+    for requested in request.waiting_pulls:
+        pull = requested.pull
         if not work.sees(pull.repo) or not work.is_open(pull):
             continue
         is_free = held_pulls.isdisjoint([pull, *list_needed_pulls(pull, work.state)])

@@ -37,12 +37,12 @@ def find_pull_cause(pull: IssueId, work: WorkModel) -> TurnCause:
     if is_agent_pull(pull, state) and list_dropped_issues(pull, state):
         return TurnCause.DROPPED_WORK
     if merge := find_request_to_show(pull, state):
-        _, pinned = merge
+        _, requested = merge
         if find_pin_obstacle(pull, state.head_commits.get(pull, ""), state):
             return TurnCause.PIN
-        if not pinned.has_stopped:
+        if not requested.has_stopped:
             return TurnCause.UNTAKEN_JOB if find_untaken_job(pull, state) else TurnCause.MERGING
-        if not (pinned.is_mended or list_repair_causes(pull, state)):
+        if not (requested.is_mended or list_repair_causes(pull, state)):
             return TurnCause.MERGE_STOPPED
     if is_repair_given_up(pull, state):
         return TurnCause.UNREPAIRED

@@ -175,7 +175,7 @@ def _is_being_retried(entry: Entry, work: OpenWork) -> bool:
 def _find_ended_merges(audience: Audience) -> Iterator[Event]:
     """Yield an event for each request to merge in which nothing waits any more, unless a person cancelled it all."""
     for item, request in sorted(MERGE_REQUESTS.of(audience.state).items()):
-        stages = {pinned.stage for pinned in request.pulls}
+        stages = {requested.stage for requested in request.pulls}
         if request.waiting_pulls or stages <= {MergeStage.CANCELLED} or not audience.can_see_item(item):
             continue
         kind = MERGED if stages == {MergeStage.MERGED} else MERGE_STOPPED

@@ -58,11 +58,11 @@ def is_told_elsewhere(entry: Entry, state: State) -> bool:
     merge = find_merge_request(entry.item, state)
     if merge is None:
         return False
-    request, pinned = merge
+    request, requested = merge
     if entry.rule is NeedKind.BRANCH_RED:
         causes = {other.note.cause for other in request.pulls if other.note}
         return MergeCause.BRANCH_RED in causes
-    return entry.rule in _KINDS_IN_MERGE_REPORT and pinned.stage not in (MergeStage.WAITING, MergeStage.NEW_COMMIT)
+    return entry.rule in _KINDS_IN_MERGE_REPORT and requested.stage not in (MergeStage.WAITING, MergeStage.NEW_COMMIT)
 
 
 def map_items_to_threads(work: WorkModel, live: LiveFacts) -> dict[IssueId, IssueId]:

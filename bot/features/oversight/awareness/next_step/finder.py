@@ -191,8 +191,8 @@ def _judge_pull(
     pull: IssueId, prediction: MergePrediction, plan_objections: Sequence[Finding], audience: Audience
 ) -> PullStanding:
     state = audience.state
-    _, pinned = find_merge_request(pull, state) or (None, None)
-    last = HaltedPull(pull, pinned.stage, pinned.note) if pinned else None
+    _, requested = find_merge_request(pull, state) or (None, None)
+    last = HaltedPull(pull, requested.stage, requested.note) if requested else None
     halted = next((halted for halted in prediction.halted if halted.pull == pull), None)
     head = state.head_commits.get(pull, "")
     findings = drop_outdated_objections(list_pull_findings(pull, state, audience.words), pull, head, state)
@@ -201,13 +201,15 @@ def _judge_pull(
         for finding in findings
         if finding.kind.weight is Weight.DOUBT and all(is_visible(item, audience) for item in finding.act_on)
     )
-    is_still_stopped = pinned and pinned.has_stopped and not (pinned.is_mended or ends_by_asking_again(pinned))
+    is_still_stopped = (
+        requested and requested.has_stopped and not (requested.is_mended or ends_by_asking_again(requested))
+    )
     return PullStanding(
         pull,
         stop=halted if prediction.will_stop(pull) else None,
         last_stop=last if is_still_stopped else None,
         omission=next((row for row in prediction.left_out if row.pull == pull), None),
-        wait=last if pinned and pinned.stage is MergeStage.WAITING else None,
+        wait=last if requested and requested.stage is MergeStage.WAITING else None,
         is_being_tested=is_result_pending(pull, state),
         doubts=(*doubts, *plan_objections),
     )

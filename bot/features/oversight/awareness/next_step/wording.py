@@ -231,9 +231,9 @@ def _name_awaited_items(awaited: Sequence[IssueId], audience: Audience, language
 
 
 def _explain_halt(halt: HaltedPull, scope: IssueId, audience: Audience, language: Language) -> Markdown:
-    _, pinned = find_merge_request(halt.pull, audience.state) or (None, None)
-    if pinned and halt.is_stage_of(pinned):
-        return describe_stage(pinned, audience, language, _format_plan_command(halt.pull, audience))
+    _, requested = find_merge_request(halt.pull, audience.state) or (None, None)
+    if requested and halt.is_stage_of(requested):
+        return describe_stage(requested, audience, language, _format_plan_command(halt.pull, audience))
     return explain_halt(halt, scope, audience, language)
 
 

@@ -216,14 +216,14 @@ class StageFinder:
         for pull in sorted(pulls):
             if (found := find_merge_request(pull, self._state)) is None:
                 continue
-            request, pinned = found
-            if pinned.is_mended:
+            request, requested = found
+            if requested.is_mended:
                 continue
-            if pinned.stage is MergeStage.NEW_COMMIT:
+            if requested.stage is MergeStage.NEW_COMMIT:
                 condition = PlanCondition.REVIEW
-            elif pinned.has_stopped:
+            elif requested.has_stopped:
                 condition = PlanCondition.MERGE_STOPPED
-            elif pinned.stage is MergeStage.MERGED or can_merge_go_on(request, self._work):
+            elif requested.stage is MergeStage.MERGED or can_merge_go_on(request, self._work):
                 condition = PlanCondition.MERGING
             else:
                 condition = PlanCondition.MERGE_WAITS

@@ -131,10 +131,14 @@ def _render_merges(plan: IssueId, position: PlanPosition, audience: Audience) ->
     """Render how far each pull request of a request has got, and the default branches that a merge has harmed."""
     language = audience.language
     request = MERGE_REQUESTS.of(audience.state).get(position.merge) if position.merge else None
-    current = [drop_outdated_stop(pinned, request, audience.state) for pinned in request.pulls] if request else []
-    requested = [pinned for pinned in current if is_visible(pinned.pull, audience)]
+    current = (
+        [drop_outdated_stop(requested_pull, request, audience.state) for requested_pull in request.pulls]
+        if request
+        else []
+    )
+    requested = [requested_pull for requested_pull in current if is_visible(requested_pull.pull, audience)]
     words = {pull: describe_harm(pull, audience, language) for pull, _ in find_harmful_landings(audience, {plan})}
-    words |= {pinned.pull: describe_stage(pinned, audience, language) for pinned in requested}
+    words |= {requested_pull.pull: describe_stage(requested_pull, audience, language) for requested_pull in requested}
     rows = render_remarks_once([(pull, stage) for pull, stage in words.items() if stage], audience)
     return render_section(
         TEXTS[language].merges(condition=position.condition.value), rows, audience, MAX_LONG_SECTION_CHARS
@@ -191,6 +195,6 @@ def _render_review(plan: IssueId, outlook: PlanOutlook, step: NextStep, audience
         MERGE_TEXTS[audience.language].foreseen(without_ci=False), merge, audience, review_of=plan
     )
     yield listed if len(listed) <= MAX_MERGE_LIST_CHARS else say.long_list()
-    with_old_pins = [pinned.pull for pinned in pulls if pinned.pins]
+    with_old_pins = [requested.pull for requested in pulls if requested.pins]
     names = render_item_names(with_old_pins, audience) if with_old_pins else ""
     yield say.commands(can_merge=step.can_merge, is_on=is_on, with_old_pins=names)

@@ -15,36 +15,36 @@ from bot.github.files.comparison import CommitComparison, build_comparison_call,
 from bot.github.files.patch_conflicts import list_conflicting_paths, list_paths
 from bot.github.shared_reads import forget_failure
 from bot.record.policy import MergeMethod
-from bot.state.feature_tables.merges import PinnedPull
+from bot.state.feature_tables.merges import RequestedPull
 
 MAX_NAMED_PATHS = 5
 
 
 async def fetch_mutual_conflicts(candidate: MergeCandidate, remote: RemoteRepository) -> tuple[MutualConflict, ...]:
     """Fetch the candidate's conflicts with the pull requests that wait before it, in their order."""
-    pinned = candidate.pinned
+    requested = candidate.requested
     earlier = _list_earlier_on_base(candidate)
-    own = await _fetch_changes(remote, pinned.base, pinned.head) if earlier else None
+    own = await _fetch_changes(remote, requested.base, requested.head) if earlier else None
     if own is None:
         return ()
     paths_by_pull = {other.pull: await _fetch_conflicting_paths(remote, candidate, own, other) for other in earlier}
     return tuple(MutualConflict(pull, tuple(paths[:MAX_NAMED_PATHS])) for pull, paths in paths_by_pull.items() if paths)
 
 
-def _list_earlier_on_base(candidate: MergeCandidate) -> list[PinnedPull]:
-    pinned = candidate.pinned
+def _list_earlier_on_base(candidate: MergeCandidate) -> list[RequestedPull]:
+    requested = candidate.requested
     waiting = candidate.request.waiting_pulls
-    on_base = [other for other in waiting if (other.pull.repo, other.base) == (pinned.pull.repo, pinned.base)]
+    on_base = [other for other in waiting if (other.pull.repo, other.base) == (requested.pull.repo, requested.base)]
     sequence = [other.pull for other in on_base]
     # A prediction also judges the pull requests around its own, which would each get a request for itself.
-    return on_base[: sequence.index(pinned.pull)] if pinned.pull in sequence else []
+    return on_base[: sequence.index(requested.pull)] if requested.pull in sequence else []
 
 
 async def _fetch_conflicting_paths(
-    remote: RemoteRepository, candidate: MergeCandidate, own: CommitComparison, other: PinnedPull
+    remote: RemoteRepository, candidate: MergeCandidate, own: CommitComparison, other: RequestedPull
 ) -> list[str]:
     """Fetch where the candidate, whose changes of the base are ``own``, will conflict once ``other`` is merged."""
-    pinned = candidate.pinned
+    requested = candidate.requested
     theirs = await _fetch_changes(remote, other.base, other.head)
     if theirs is None or not (shared_paths := _collect_paths(own) & _collect_paths(theirs)):
         return []
@@ -56,7 +56,7 @@ async def _fetch_conflicting_paths(
         # After a squash or a rebase, git does not know that the base has the shared commits.
         if method is not MergeMethod.MERGE:
             return list_conflicting_paths(own.files, theirs.files)
-    return await _compare_heads(remote, pinned.head, other.head, shared_paths)
+    return await _compare_heads(remote, requested.head, other.head, shared_paths)
 
 
 async def _compare_heads(remote: RemoteRepository, head: str, other_head: str, paths: Collection[str]) -> list[str]:

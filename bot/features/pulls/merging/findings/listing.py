@@ -12,7 +12,7 @@ from bot.features.pulls.merging.observed.dropped_work import list_drop_findings
 from bot.features.pulls.merging.observed.observed_findings import OBSERVED_KINDS, ObservedFinding, put_removals_first
 from bot.features.pulls.merging.outside.texts import has_users_to_name, map_unread_repos
 from bot.features.pulls.merging.predicting.listing import judge_completion
-from bot.features.pulls.merging.predicting.prediction import pin_stored_pulls
+from bot.features.pulls.merging.predicting.prediction import foresee_requested_pulls
 from bot.features.pulls.merging.request.prediction_data import LeftOut, MergePrediction
 from bot.findings.finding import Finding
 from bot.findings.kinds import FindingKind
@@ -22,7 +22,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.batches import is_being_closed_unchanged
 from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_failed_head_runs
 from bot.state.feature_tables.holds import find_open_question
-from bot.state.feature_tables.merges import PinnedPull
+from bot.state.feature_tables.merges import RequestedPull
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS
 from bot.state.feature_tables.pull_tests import list_unmoved_pins
 from bot.state.feature_tables.removed_work import list_removed_issues
@@ -46,7 +46,7 @@ from bot.work.wishes import list_wishes_above
 class MergeScope(Record):
     """The pull requests that a merge of an item would take, and what is known of them beyond the state."""
 
-    pulls: Sequence[PinnedPull]
+    pulls: Sequence[RequestedPull]
     observed: Sequence[ObservedFinding] = ()
     comments: CommentReport | None = None
     """The comments as GitHub has just given them. Without them, only stored words are quoted."""
@@ -55,7 +55,7 @@ class MergeScope(Record):
 class UsersFinding(Finding):
     """The finding that a library has users which its merge does not adapt."""
 
-    library: PinnedPull | None = None
+    library: RequestedPull | None = None
     unread: tuple[RepoId, ...] = ()
     """The repositories whose manifests might name further users."""
 
@@ -82,24 +82,24 @@ def foresee_scope(
 ) -> MergeScope:
     """Return what a bare request to merge ``item`` would cover, from what ecos has read and from ``observed``."""
     state = audience.state
-    pulls = pin_known_pulls(prediction.listed, audience, prediction.reaches)
+    pulls = build_known_requested_pulls(prediction.listed, audience, prediction.reaches)
     missing, _ = judge_completion(item, prediction.listed, prediction.left_out, audience)
-    dropped = list_drop_findings((pinned.pull for pinned in pulls), state)
-    removed = {issue for pinned in pulls for issue in list_removed_issues(pinned.pull, state)}
+    dropped = list_drop_findings((requested.pull for requested in pulls), state)
+    removed = {issue for requested in pulls for issue in list_removed_issues(requested.pull, state)}
     return MergeScope(pulls, put_removals_first((*observed, *dropped, *missing), removed, state), comments)
 
 
-def pin_known_pulls(
+def build_known_requested_pulls(
     listed: Iterable[IssueId], audience: Audience, reaches: Iterable[tuple[IssueId, ChangeReach]] = ()
-) -> tuple[PinnedPull, ...]:
+) -> tuple[RequestedPull, ...]:
     """Return ``listed`` as a bare request would have them. GitHub may list one that ecos has not read yet."""
     known = [pull for pull in listed if pull in audience.state.items and audience.can_see_item(pull)]
-    return pin_stored_pulls(known, audience, reaches)
+    return foresee_requested_pulls(known, audience, reaches)
 
 
 def list_findings(scope: MergeScope, audience: Audience) -> list[Finding]:
     """List the findings about ``scope`` that ``audience`` may know of, the most doubtful first."""
-    pulls = {pinned.pull: pinned for pinned in scope.pulls if audience.can_see_item(pinned.pull)}
+    pulls = {requested.pull: requested for requested in scope.pulls if audience.can_see_item(requested.pull)}
     issues = {pull: sorted(list_issues_worked_on(pull, audience.state, with_inferred=True)) for pull in pulls}
     observed = [*_list_observed(scope, audience)]
     missing = [finding.item for finding in observed if finding.item and finding.kind is FindingKind.MISSING]
@@ -165,9 +165,9 @@ def find_rerun_by_hand(pull: IssueId, state: State) -> Finding | None:
     return None
 
 
-def _list_work_findings(pinned: PinnedPull, issues: Iterable[IssueId], audience: Audience) -> Iterator[Finding]:
-    for issue in [*filter(audience.can_see_item, issues)] or [pinned.pull]:
-        yield from list_issue_findings(issue, pinned.pull, audience.state, audience.words, pinned.head)
+def _list_work_findings(requested: RequestedPull, issues: Iterable[IssueId], audience: Audience) -> Iterator[Finding]:
+    for issue in [*filter(audience.can_see_item, issues)] or [requested.pull]:
+        yield from list_issue_findings(issue, requested.pull, audience.state, audience.words, requested.head)
 
 
 def list_plan_objections(pulls: Collection[IssueId], audience: Audience) -> Iterator[PlanObjection]:
@@ -237,7 +237,7 @@ def _list_observed(scope: MergeScope, audience: Audience) -> Iterator[Finding]:
             continue
         if (cited := observed.comment) is None:
             holds_up_merge = observed.why is FindingKind.WORK_REMOVED and any(
-                is_closed_by_github(pinned.pull, observed.item, audience.state) for pinned in scope.pulls
+                is_closed_by_github(requested.pull, observed.item, audience.state) for requested in scope.pulls
             )
             yield Finding(observed.why, observed.item, holds_up_merge=holds_up_merge)
             continue
@@ -253,16 +253,16 @@ def _list_observed(scope: MergeScope, audience: Audience) -> Iterator[Finding]:
         )
 
 
-def _list_new_sources(pulls: Iterable[PinnedPull]) -> Iterator[Finding]:
-    for pinned in pulls:
-        if pinned.rehearsal and any(change.has_new_source for change in pinned.rehearsal.changes):
-            yield Finding(FindingKind.NEW_SOURCE, pinned.pull)
+def _list_new_sources(pulls: Iterable[RequestedPull]) -> Iterator[Finding]:
+    for requested in pulls:
+        if requested.rehearsal and any(change.has_new_source for change in requested.rehearsal.changes):
+            yield Finding(FindingKind.NEW_SOURCE, requested.pull)
 
 
-def _list_outside_users(pulls: Iterable[PinnedPull], audience: Audience) -> Iterator[Finding]:
-    libraries = [pinned for pinned in pulls if not pinned.is_for_side_branch]
-    unread_by_pull = map_unread_repos([pinned.pull for pinned in libraries], audience)
-    for pinned in libraries:
-        unread = unread_by_pull.get(pinned.pull, ()) if pinned.reach is ChangeReach.ALL_USERS else ()
-        if unread or has_users_to_name(pinned, audience):
-            yield UsersFinding(FindingKind.OUTSIDE_USERS, pinned.pull, library=pinned, unread=tuple(unread))
+def _list_outside_users(pulls: Iterable[RequestedPull], audience: Audience) -> Iterator[Finding]:
+    libraries = [requested for requested in pulls if not requested.is_for_side_branch]
+    unread_by_pull = map_unread_repos([requested.pull for requested in libraries], audience)
+    for requested in libraries:
+        unread = unread_by_pull.get(requested.pull, ()) if requested.reach is ChangeReach.ALL_USERS else ()
+        if unread or has_users_to_name(requested, audience):
+            yield UsersFinding(FindingKind.OUTSIDE_USERS, requested.pull, library=requested, unread=tuple(unread))

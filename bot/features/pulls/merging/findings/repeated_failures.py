@@ -6,14 +6,14 @@ from bot.features.pulls.merging.request.prediction_data import HaltedPull
 from bot.findings.finding import Finding
 from bot.findings.kinds import FindingKind
 from bot.orchestrator.say.audience import Audience
-from bot.state.feature_tables.merges import MergeCause, PinnedPull
+from bot.state.feature_tables.merges import MergeCause, RequestedPull
 
 _COMPARED_CHARS = 100
 """A stop and a finding cut long names at different lengths."""
 
 
 def drop_repeated_failures(
-    warnings: Iterable[Finding], stops: Collection[HaltedPull | PinnedPull], audience: Audience
+    warnings: Iterable[Finding], stops: Collection[HaltedPull | RequestedPull], audience: Audience
 ) -> list[Finding]:
     """Select the ``warnings`` to show beside ``stops``, whose notes name the failing tests and their repair."""
     return [warning for warning in warnings if not any(_names_same_tests(stop, warning, audience) for stop in stops)]
@@ -24,7 +24,7 @@ def is_told_by_finding(stop: HaltedPull, findings: Iterable[Finding], audience: 
     return any(_names_same_tests(stop, finding, audience) for finding in findings)
 
 
-def _names_same_tests(stop: HaltedPull | PinnedPull, finding: Finding, audience: Audience) -> bool:
+def _names_same_tests(stop: HaltedPull | RequestedPull, finding: Finding, audience: Audience) -> bool:
     if finding.kind is not FindingKind.NEW_FAILURES or finding.item != stop.pull:
         return False
     note = stop.note

@@ -20,7 +20,7 @@ from bot.github.objects import to_actor, to_instant
 from bot.github.pulls import Send
 from bot.orchestrator.say.audience import Audience
 from bot.record.inbound import CommentWritten
-from bot.state.feature_tables.merges import MergeCause, OutsideUser, PinnedPull
+from bot.state.feature_tables.merges import MergeCause, OutsideUser, RequestedPull
 from bot.state.model import State
 
 _MARK = re.compile(r"^<!-- ecos:warned((?: [0-9a-f]{12})+) -->\r?$", re.MULTILINE)
@@ -48,29 +48,29 @@ _WARNING_BY_CAUSE = {
 }
 
 
-def list_warning_keys(pulls: Sequence[PinnedPull], findings: Iterable[Finding], audience: Audience) -> set[str]:
+def list_warning_keys(pulls: Sequence[RequestedPull], findings: Iterable[Finding], audience: Audience) -> set[str]:
     """Return a key for each warning of a list. One about a pull request is new again with each commit."""
-    heads = {pinned.pull: pinned.head for pinned in pulls}
+    heads = {requested.pull: requested.head for requested in pulls}
     warnings = [
         (finding.item, _identify(finding))
         for finding in findings
         if finding.item and finding.kind not in _KINDS_WITHOUT_OWN_KEY
     ]
-    for pinned in pulls:
-        if digest := digest_side_effects(pinned, audience.state):
-            warnings.append((pinned.pull, digest))
-        if pinned.test_plan.gap and not (pinned.despite_checks or pinned.is_ruled_out):
-            warnings += ((pinned.pull, key) for key in pinned.test_plan.gap.keys)
-        if not pinned.is_ruled_out:
-            warnings += ((pinned.pull, warning) for warning in _list_unawaited_checks(pinned))
+    for requested in pulls:
+        if digest := digest_side_effects(requested, audience.state):
+            warnings.append((requested.pull, digest))
+        if requested.test_plan.gap and not (requested.despite_checks or requested.is_ruled_out):
+            warnings += ((requested.pull, key) for key in requested.test_plan.gap.keys)
+        if not requested.is_ruled_out:
+            warnings += ((requested.pull, warning) for warning in _list_unawaited_checks(requested))
     keys = {_make_item_key(item, heads.get(item), warning) for item, warning in warnings}
-    users = (user for pinned in pulls if not pinned.despite_checks for user in pinned.outside_users)
+    users = (user for requested in pulls if not requested.despite_checks for user in requested.outside_users)
     return keys | list_user_warning_keys(users, audience)
 
 
-def _list_unawaited_checks(pinned: PinnedPull) -> Iterator[str]:
+def _list_unawaited_checks(requested: RequestedPull) -> Iterator[str]:
     """Yield a warning for each check that the merge does without, and one if ecos has no test either."""
-    checks = pinned.unawaited
+    checks = requested.unawaited
     if checks is None:
         return
     unstarted = checks.unstarted.names if checks.unstarted else ()
@@ -79,15 +79,15 @@ def _list_unawaited_checks(pinned: PinnedPull) -> Iterator[str]:
     yield from (f"{_BRANCH_CHECK} {name}" for name in checks.of_dependencies)
     if checks.has_unseen:
         yield "unseen-check"
-    if checks.without_ci and pinned.test_plan.untested:
+    if checks.without_ci and requested.test_plan.untested:
         yield "no-test"
 
 
-def list_named_check_keys(pulls: Iterable[PinnedPull]) -> set[str]:
+def list_named_check_keys(pulls: Iterable[RequestedPull]) -> set[str]:
     """Return the keys of the checks that the waits and stops of ``pulls`` name. ``--without-ci`` may follow at once."""
     keys = set()
-    for pinned in pulls:
-        note = pinned.note
+    for requested in pulls:
+        note = requested.note
         if note is None or note.cause not in _WARNING_BY_CAUSE:
             continue
         unstarted = note.unstarted.names if note.unstarted else ()
@@ -95,20 +95,20 @@ def list_named_check_keys(pulls: Iterable[PinnedPull]) -> set[str]:
             *(f"{_WARNING_BY_CAUSE[note.cause]} {name}" for name in note.started_names[:MAX_NAMED_CHECKS]),
             *(f"{_SILENT_CHECK} {name}" for name in unstarted[:MAX_NAMED_CHECKS]),
         )
-        keys |= {_make_item_key(pinned.pull, pinned.head, warning) for warning in warnings}
+        keys |= {_make_item_key(requested.pull, requested.head, warning) for warning in warnings}
     return keys
 
 
-def list_stop_warning_keys(pulls: Iterable[PinnedPull], audience: Audience) -> set[str]:
+def list_stop_warning_keys(pulls: Iterable[RequestedPull], audience: Audience) -> set[str]:
     """Return the keys of the warnings that the report on the stops of ``pulls`` shows."""
     keys = set[str]()
-    for pinned in pulls:
-        if (note := pinned.note) is None:
+    for requested in pulls:
+        if (note := requested.note) is None:
             continue
-        findings = list_test_doubts(pinned.pull, note.commit, audience) if note.has_doubts else []
+        findings = list_test_doubts(requested.pull, note.commit, audience) if note.has_doubts else []
         if note.cause is MergeCause.TEST_FAILED and not note.users:
             findings.append(Finding(FindingKind.NEW_FAILURES))
-        keys.update(_make_item_key(pinned.pull, pinned.head, _identify(finding)) for finding in findings)
+        keys.update(_make_item_key(requested.pull, requested.head, _identify(finding)) for finding in findings)
         keys |= list_user_warning_keys(note.users, audience)
     return keys
 

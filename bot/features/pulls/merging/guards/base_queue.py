@@ -13,7 +13,14 @@ from bot.features.pulls.merging.request.dependencies import select_prerequisites
 from bot.state.feature_tables.consent import find_request_wait
 from bot.state.feature_tables.landings import LANDINGS
 from bot.state.feature_tables.merge_tests import find_last_test_entry
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeNote, MergeRequest, MergeStage, PinnedPull
+from bot.state.feature_tables.merges import (
+    MERGE_REQUESTS,
+    MergeCause,
+    MergeNote,
+    MergeRequest,
+    MergeStage,
+    RequestedPull,
+)
 from bot.state.feature_tables.pull_tests import find_pin_stage
 
 MAX_TURN = HOUR
@@ -31,15 +38,15 @@ def judge_queue(candidate: MergeCandidate, step: Halt | UpdateBranch, related: C
     return None
 
 
-def _list_earlier_on_base(candidate: MergeCandidate) -> Iterator[tuple[MergeRequest, PinnedPull]]:
+def _list_earlier_on_base(candidate: MergeCandidate) -> Iterator[tuple[MergeRequest, RequestedPull]]:
     """Yield the pull requests of all requests that wait for the candidate's base, and were asked for before it."""
-    pinned = candidate.pinned
+    requested = candidate.requested
     requests = MERGE_REQUESTS.of(candidate.audience.state).values()
     for request in sorted(requests, key=lambda request: request.entry):
         for other in request.waiting_pulls:
-            if other.pull == pinned.pull:
+            if other.pull == requested.pull:
                 return
-            if (other.pull.repo, other.base) == (pinned.pull.repo, pinned.base):
+            if (other.pull.repo, other.base) == (requested.pull.repo, requested.base):
                 yield request, other
 
 
@@ -47,12 +54,12 @@ def _is_needed_in_advance(candidate: MergeCandidate, step: Halt | UpdateBranch) 
     """Return whether related pull requests need ``step`` before their merge: a first test, or that of a dependent."""
     if isinstance(step, UpdateBranch):
         return False
-    pull = candidate.pinned.pull
+    pull = candidate.requested.pull
     is_first = find_last_test_entry(pull, candidate.audience.state) < candidate.request.entry
     return is_first or bool(select_prerequisites(pull, candidate.list_waiting_ahead(), candidate.audience))
 
 
-def _is_advancing(request: MergeRequest, other: PinnedPull, candidate: MergeCandidate) -> bool:
+def _is_advancing(request: MergeRequest, other: RequestedPull, candidate: MergeCandidate) -> bool:
     """Return whether ``other`` is on its way to a merge without a person, a release or a later pull request."""
     state = candidate.audience.state
     began = max(request.at, other.ready_at)
@@ -63,7 +70,7 @@ def _is_advancing(request: MergeRequest, other: PinnedPull, candidate: MergeCand
         return find_pin_stage(other.pull, other.head, state) is None
     match other.note.cause:
         case MergeCause.TEST_DUE:  # The runner of another profile may be away.
-            is_same_profile = other.test_plan.profile == candidate.pinned.test_plan.profile
+            is_same_profile = other.test_plan.profile == candidate.requested.test_plan.profile
             return is_same_profile and find_request_wait(other.pull, state) is None
         case MergeCause.CHECKS_MISSING | MergeCause.REQUIRED_CHECKS_OPEN:
             return bool(other.note.running_checks) or candidate.now < began + CHECK_OVERDUE_AFTER

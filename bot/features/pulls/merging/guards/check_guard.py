@@ -42,7 +42,7 @@ CHECK_CAUSES = (
 
 def find_check_halt(facts: PullFacts, merge: MergeFacts) -> Halt | None:
     """Return for which checks the merge waits or stops, or ``None`` if they allow it."""
-    if merge.request.waives_ci(facts.pinned):
+    if merge.request.waives_ci(facts.requested):
         return None
     checks = facts.checks
     report = checks.report
@@ -81,13 +81,13 @@ def judge_merge_state(facts: PullFacts, merge: MergeFacts) -> Halt | None:
     shown = facts.shown
     checks = facts.checks
     if shown.mergeable_state == "behind":
-        return WAIT if facts.pinned.may_update else Halt(MergeStage.BEHIND)
+        return WAIT if facts.requested.may_update else Halt(MergeStage.BEHIND)
     if shown.mergeable_state == "blocked":
         halt = judge_blocked(checks, is_overdue=_is_overdue(facts, merge))
         # A failed check that is run again may still lift the block.
         failure = find_check_halt(facts, merge) if halt.note and checks.report.failed else None
         return failure if failure and failure.is_wait else halt
-    if checks.is_contradicted_by(shown.mergeable_state) and not merge.request.waives_ci(facts.pinned):
+    if checks.is_contradicted_by(shown.mergeable_state) and not merge.request.waives_ci(facts.requested):
         return _wait_for(MergeCause.UNSTABLE if checks.results.is_whole else MergeCause.CHECKS_UNREADABLE, ())
     if shown.mergeable is None or shown.mergeable_state == "unknown":
         return WAIT_FOR_GITHUB
@@ -117,7 +117,7 @@ def build_check_note(cause: MergeCause, checks: Sequence[CheckResult], *items: I
 def find_unawaited_checks(facts: PullFacts, merge: MergeFacts) -> UnawaitedChecks | None:
     """Name each check that has not passed, and that the merge of a pull request does without."""
     checks = facts.checks
-    if merge.request.skips_tests(facts.pinned):
+    if merge.request.skips_tests(facts.requested):
         return None
     if not merge.request.without_ci:
         return UnawaitedChecks(retired=checks.retired) if checks.retired else None
@@ -139,7 +139,7 @@ def find_unawaited_checks(facts: PullFacts, merge: MergeFacts) -> UnawaitedCheck
 
 def _list_checks_that_may_start(facts: PullFacts, now: Instant) -> list[CheckResult]:
     """List the checks that were skipped on the draft, for as long as its end may still start them."""
-    ready_at = max(facts.checks.ready_at, facts.pinned.ready_at)
+    ready_at = max(facts.checks.ready_at, facts.requested.ready_at)
     if now >= ready_at + MAX_WAIT_FOR_SKIPPED_CHECK:
         return []
     results = facts.checks.results.checks
@@ -186,7 +186,7 @@ def judge_blocked(checks: PullChecks, *, is_overdue: bool) -> Halt:
 
 
 def _is_overdue(facts: PullFacts, merge: MergeFacts) -> bool:
-    waits_since = max(merge.request.at, facts.pinned.ready_at)
+    waits_since = max(merge.request.at, facts.requested.ready_at)
     return merge.now >= waits_since + CHECK_OVERDUE_AFTER
 
 

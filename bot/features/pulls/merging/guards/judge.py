@@ -56,7 +56,9 @@ def judge_merge(merge: MergeFacts) -> dict[IssueId, Halt | None]:
 
     One without a halt merges, unless something changes, or a fact that was not read halts it.
     """
-    own_halts = {pinned.pull: _list_lasting_halts(pinned.pull, merge) for pinned in merge.request.waiting_pulls}
+    own_halts = {
+        requested.pull: _list_lasting_halts(requested.pull, merge) for requested in merge.request.waiting_pulls
+    }
     halts = _find_stops(own_halts, merge)
     slow = [pull for pull, found in own_halts.items() if found and not _is_turn(found[0])]
     for pull, found in own_halts.items():
@@ -81,7 +83,7 @@ def _announce_merge_on_github(wait: Halt | None, facts: PullFacts) -> Halt:
 
 def list_related_pulls(pull: IssueId, merge: MergeFacts) -> list[IssueId]:
     """List the other waiting pull requests whose stop would also stop ``pull``."""
-    waiting = [pinned.pull for pinned in merge.request.waiting_pulls]
+    waiting = [requested.pull for requested in merge.request.waiting_pulls]
     families = [{other, *merge.pulls[other].dependents}.intersection(waiting) for other in waiting]
     related = {pull}
     while joining := [family for family in families if family & related and not family <= related]:
@@ -125,7 +127,7 @@ def _iter_rulings(facts: PullFacts, merge: MergeFacts, *, minds_related: bool) -
     yield None if facts.github_only else find_rule_stop(facts)
     if facts.shown.is_draft:
         # Whoever made it a draft again does not want it merged.
-        yield Halt(MergeStage.DRAFT) if facts.pinned.ready_at else MarkReady()
+        yield Halt(MergeStage.DRAFT) if facts.requested.ready_at else MarkReady()
     # A test with a library whose branch is red would start a repair of correct code.
     yield _require(facts, FactGroup.LANDINGS)
     landing_halts = (_judge_landing(pull, landing, facts, merge) for pull, landing in facts.landings)
@@ -140,7 +142,7 @@ def _iter_rulings(facts: PullFacts, merge: MergeFacts, *, minds_related: bool) -
         yield _require(facts, FactGroup.QUEUE)
     if facts.test and not _is_turn(facts.queue):
         yield facts.queue or facts.test
-    if may_checks_appear(facts, facts.pinned.ready_at, merge.now):
+    if may_checks_appear(facts, facts.requested.ready_at, merge.now):
         yield _require_ci_signs(facts, merge)
         yield WAIT
     yield from _iter_content_rulings(facts)
@@ -157,26 +159,26 @@ def _iter_rulings(facts: PullFacts, merge: MergeFacts, *, minds_related: bool) -
 
 def _iter_endings(facts: PullFacts, merge: MergeFacts) -> _Rulings:
     """Find what has ended the merge of a pull request since the request."""
-    pinned = facts.pinned
+    requested = facts.requested
     shown = facts.shown
     yield _require(facts, FactGroup.PULL)
-    if shown.base != pinned.base:  # Also a merge into that branch finishes nothing.
+    if shown.base != requested.base:  # Also a merge into that branch finishes nothing.
         yield Halt(MergeStage.RETARGETED)
     if shown.merge_commit is not None:
         yield Merged(shown.merge_commit)
     if not shown.is_open:
         yield Halt(MergeStage.CLOSED)
-    if shown.head != pinned.head:
+    if shown.head != requested.head:
         yield _require(facts, FactGroup.NEW_COMMIT)
         yield facts.announced or Halt(MergeStage.NEW_COMMIT)
     if shown.mergeable is False:
         yield Halt(MergeStage.CONFLICT)
-    if pinned.stage is not MergeStage.WAITING:
-        yield Halt(pinned.stage, pinned.note)
+    if requested.stage is not MergeStage.WAITING:
+        yield Halt(requested.stage, requested.note)
     if not merge.is_on:
         yield Halt(MergeStage.TURNED_OFF)
     if merge.now >= merge.request.at + REQUEST_LIFETIME:
-        yield Halt(MergeStage.EXPIRED, pinned.note)
+        yield Halt(MergeStage.EXPIRED, requested.note)
     if facts.is_overruled:
         yield Halt(MergeStage.CHANGES_REQUESTED)
     if facts.repair_at:
@@ -221,9 +223,9 @@ def _judge_landing(merged: IssueId, landing: Landing, facts: PullFacts, merge: M
 
     if observation.health is BranchHealth.UNREAD:
         return WAIT
-    if merge.request.skips_tests(facts.pinned):
+    if merge.request.skips_tests(facts.requested):
         return None
-    minds_ci = not merge.request.waives_ci(facts.pinned)
+    minds_ci = not merge.request.waives_ci(facts.requested)
     if minds_ci and observation.health is BranchHealth.RED:
         return build_halt(MergeStage.DEPENDENCY, MergeCause.BRANCH_RED)
     if landing.was_overtaken and merge.request.entry < landing.entry:
@@ -275,7 +277,7 @@ def _iter_check_rulings(facts: PullFacts, merge: MergeFacts) -> _Rulings:
     check_halt = find_check_halt(facts, merge)
     if check_halt == WAIT:
         yield _require_ci_signs(facts, merge)
-    is_update_due = facts.pinned.may_update and facts.shown.mergeable_state == "behind" and not facts.awaited
+    is_update_due = facts.requested.may_update and facts.shown.mergeable_state == "behind" and not facts.awaited
     # An update would hide a failed check, if CI does not start on the new commit.
     if is_update_due and (check_halt is None or check_halt.is_wait):
         yield _require(facts, FactGroup.QUEUE)
@@ -288,7 +290,7 @@ def _iter_check_rulings(facts: PullFacts, merge: MergeFacts) -> _Rulings:
 
 def _iter_left_out_dependents(facts: PullFacts, merge: MergeFacts) -> _Rulings:
     """Stop a pull request if a dependent that was left out has dropped work or a conflict, or fails."""
-    for pull in facts.pinned.dependents:
+    for pull in facts.requested.dependents:
         if pull in merge.stages:
             continue
         other = merge.pulls[pull]
@@ -318,7 +320,7 @@ def _iter_related_rulings(facts: PullFacts, merge: MergeFacts) -> _Rulings:
 
     One that has failed only causes a wait here. Its own judgement stops it, which then stops this one.
     """
-    for pull in list_related_pulls(facts.pinned.pull, merge):
+    for pull in list_related_pulls(facts.requested.pull, merge):
         other = merge.pulls[pull]
         if merge.was_just_judged:
             ruling = next((found for found in _iter_endings(other, merge) if found), None)
@@ -360,7 +362,7 @@ def _take_first(rulings: _Rulings) -> NextMove | Unread:
 
 
 def _require(facts: PullFacts, group: FactGroup) -> Unread | None:
-    return None if group in facts.read else Unread(facts.pinned.pull, group)
+    return None if group in facts.read else Unread(facts.requested.pull, group)
 
 
 def _require_ci_signs(facts: PullFacts, merge: MergeFacts) -> Unread | None:

@@ -91,8 +91,8 @@ class FailureTracker:
 
     async def judge_failure(self, candidate: MergeCandidate, culprit: IssueId, send: Send) -> Halt | None:
         """Count that the candidate lacks GitHub's answer on ``culprit``, and stop it if that has lasted."""
-        self._culprits[candidate.pinned.pull] = culprit
-        times = self._times.setdefault(candidate.pinned.pull, [])
+        self._culprits[candidate.requested.pull] = culprit
+        times = self._times.setdefault(candidate.requested.pull, [])
         if len(times) < MAX_FAILURES:
             times.append(candidate.now)
         elif candidate.now - times[0] >= MAX_FAILING_TIME:
@@ -107,7 +107,7 @@ def find_culprit(pull: IssueId, merge: MergeFacts, failing: Collection[RepoId]) 
         return None
     facts = merge.pulls[pull]
     libraries = (merged for merged, _ in facts.landings)
-    needed = (pull, *list_related_pulls(pull, merge), *facts.pinned.dependents, *libraries)
+    needed = (pull, *list_related_pulls(pull, merge), *facts.requested.dependents, *libraries)
     return next((other for other in needed if other.repo in failing), None)
 
 
@@ -116,16 +116,16 @@ async def judge_lasting_failure(
 ) -> Halt | None:
     """Stop a candidate that waits for GitHub's answer on ``culprit``, if GitHub answers for an unrelated one."""
     request = candidate.request
-    pull = candidate.pinned.pull
-    notes = (pinned.note for pinned in request.pulls if pinned.note and pinned.note.names == _NOTE_WORDS)
+    pull = candidate.requested.pull
+    notes = (requested.note for requested in request.pulls if requested.note and requested.note.names == _NOTE_WORDS)
     failing = {culprit.repo, *also_failing, *(item.repo for note in notes for item in note.items)}
     related = {pull, *list_related_pulls(pull, collect_stored_facts(request, candidate.audience, candidate.now))}
     others = [
-        pinned.pull
-        for pinned in request.pulls
-        if pinned.pull.repo not in failing and related.isdisjoint((pinned.pull, *pinned.dependents))
+        requested.pull
+        for requested in request.pulls
+        if requested.pull.repo not in failing and related.isdisjoint((requested.pull, *requested.dependents))
     ]
-    if are_few(failing, {pinned.pull.repo for pinned in request.pulls}):
+    if are_few(failing, {requested.pull.repo for requested in request.pulls}):
         for other in others[:MAX_FAILURES]:
             with suppress(Outage):
                 await fetch_pull(other, candidate.audience.state, send)

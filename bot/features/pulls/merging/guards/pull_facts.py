@@ -10,7 +10,7 @@ from bot.features.pulls.merging.checks.check_reports import PullChecks
 from bot.features.pulls.merging.remote.base_demands import BaseDemands
 from bot.features.pulls.merging.request.candidate import AnnouncedCommit, Halt
 from bot.state.feature_tables.landings import Landing
-from bot.state.feature_tables.merges import GitHubOnly, MergeRequest, MergeStage, PinnedPull
+from bot.state.feature_tables.merges import GitHubOnly, MergeRequest, MergeStage, RequestedPull
 
 
 class FactGroup(Enum):
@@ -62,7 +62,7 @@ class MutualConflict(Record):
 class PullFacts(Record, kw_only=True):
     """What is known of one pull request."""
 
-    pinned: PinnedPull
+    requested: RequestedPull
     shown: PullState
     checks: PullChecks
     read: frozenset[FactGroup] = frozenset()
@@ -142,9 +142,9 @@ class MergeFacts:
     @cached_property
     def stages(self) -> dict[IssueId, MergeStage]:
         """The stage of each pull request of the request."""
-        return {pinned.pull: pinned.stage for pinned in self.request.pulls}
+        return {requested.pull: requested.stage for requested in self.request.pulls}
 
     @cached_property
     def stopped_stages(self) -> dict[IssueId, MergeStage]:
         """The stage of each pull request of the request that has stopped."""
-        return {pinned.pull: pinned.stage for pinned in self.request.pulls if pinned.has_stopped}
+        return {requested.pull: requested.stage for requested in self.request.pulls if requested.has_stopped}

@@ -38,7 +38,7 @@ def find_rule_stop_in_advance(facts: PullFacts) -> Halt | None:
     may_break_rule = facts.shown.mergeable_state in _STATES_THAT_MAY_BREAK_RULES
     if may_break_rule and (demands.lacks_approvals or demands.is_locked):
         return Halt(MergeStage.PROTECTED)
-    if demands.push_voids_approvals and facts.pinned.pins:
+    if demands.push_voids_approvals and facts.requested.pins:
         return _stop_for(MergeCause.PIN_VOIDS_APPROVAL)
     # GitHub takes some changes of workflows without that right. So a merge that awaits no other is simply tried.
     if facts.lacks_workflow_right:

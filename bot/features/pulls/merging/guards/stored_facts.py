@@ -24,7 +24,7 @@ from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.ci_runs import judge_stored_checks
 from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
-from bot.state.feature_tables.merges import GitHubOnly, MergeRequest, PinnedPull
+from bot.state.feature_tables.merges import GitHubOnly, MergeRequest, RequestedPull
 from bot.state.feature_tables.pin_rehearsals import awaits_repair_of_pins
 from bot.state.feature_tables.pull_tests import find_pin_obstacle, find_pin_stage, list_stand_ins
 from bot.state.feature_tables.removed_work import list_removed_issues
@@ -36,34 +36,36 @@ from bot.work.closing import is_closed_by_github
 def collect_stored_facts(request: MergeRequest, audience: Audience, now: Instant) -> MergeFacts:
     """Collect what the state has of the waiting pull requests of ``request``, and of their left-out dependents."""
     # Dropping an issue also takes its dependencies out of its pull request, so the listed dependents count too.
-    dependents = map_dependents([pinned.pull for pinned in request.pulls], audience)
+    dependents = map_dependents([requested.pull for requested in request.pulls], audience)
     pulls = {
-        pinned.pull: collect_pull_facts(MergeCandidate(request, pinned, audience, now), dependents[pinned.pull])
-        for pinned in request.waiting_pulls
+        requested.pull: collect_pull_facts(
+            MergeCandidate(request, requested, audience, now), dependents[requested.pull]
+        )
+        for requested in request.waiting_pulls
     }
-    for left_out in sorted({pull for pinned in request.pulls for pull in pinned.dependents} - dependents.keys()):
-        pulls[left_out] = _collect_own_facts(PinnedPull(left_out, "", ""), audience)
+    for left_out in sorted({pull for requested in request.pulls for pull in requested.dependents} - dependents.keys()):
+        pulls[left_out] = _collect_own_facts(RequestedPull(left_out, "", ""), audience)
     return MergeFacts(request=request, pulls=pulls, now=now, is_on=audience.state.policy.merge)
 
 
 def collect_pull_facts(candidate: MergeCandidate, dependents: Collection[IssueId] = ()) -> PullFacts:
     """Collect what the state has of one pull request of a request."""
-    pinned = candidate.pinned
-    pull = pinned.pull
+    requested = candidate.requested
+    pull = requested.pull
     audience = candidate.audience
     state = audience.state
-    facts = _collect_own_facts(pinned, audience)
+    facts = _collect_own_facts(requested, audience)
     if pull not in state.items:
         return facts
     if list_needed_items(pull, audience) or _list_stand_in_pulls(candidate):
         facts = _add_prerequisites(facts, candidate)
     return replace(
         facts,
-        dependents=frozenset((*pinned.dependents, *dependents)),
+        dependents=frozenset((*requested.dependents, *dependents)),
         is_overruled=is_overruled(pull, candidate.request, state),
         repair_at=find_item_with_pending_repair(pull, state),
-        is_head_unread=is_head_unread(pull, pinned.head, state),
-        pushed_at=find_push_time(pinned, state),
+        is_head_unread=is_head_unread(pull, requested.head, state),
+        pushed_at=find_push_time(requested, state),
         emptied_issues=tuple(
             issue
             for issue in list_removed_issues(pull, state)
@@ -73,15 +75,15 @@ def collect_pull_facts(candidate: MergeCandidate, dependents: Collection[IssueId
     )
 
 
-def find_push_time(pinned: PinnedPull, state: State) -> Instant:
-    """Return when GitHub first showed the head of ``pinned``, or ``FOREVER`` if the state does not know."""
-    is_known = state.head_commits.get(pinned.pull) == pinned.head
-    return (is_known and state.head_reported_at.get(pinned.pull)) or FOREVER
+def find_push_time(requested: RequestedPull, state: State) -> Instant:
+    """Return when GitHub first showed the head of ``requested``, or ``FOREVER`` if the state does not know."""
+    is_known = state.head_commits.get(requested.pull) == requested.head
+    return (is_known and state.head_reported_at.get(requested.pull)) or FOREVER
 
 
 def _add_prerequisites(facts: PullFacts, candidate: MergeCandidate) -> PullFacts:
     """Add what the candidate needs of other pull requests, which takes a look at each of them."""
-    pull = candidate.pinned.pull
+    pull = candidate.requested.pull
     audience = candidate.audience
     landings = LANDINGS.of(audience.state)
     unsettled = sorted(
@@ -109,36 +111,36 @@ def list_pin_obstacles(candidate: MergeCandidate) -> list[IssueId]:
     return sorted(pull for pull in unexpected if audience.is_open(pull) and audience.can_see_item(pull))
 
 
-def _collect_own_facts(pinned: PinnedPull, audience: Audience) -> PullFacts:
+def _collect_own_facts(requested: RequestedPull, audience: Audience) -> PullFacts:
     """Collect the facts that do not depend on a request."""
-    pull = pinned.pull
+    pull = requested.pull
     state = audience.state
     has_conflict = any(request.flaw is RepairReason.CONFLICTS for request in list_open_repair_requests(pull, state))
     branches = BRANCHES.of(state).get(pull)
     is_in_stack = state.policy.merge and branches is not None and branches.is_in_stack
     return PullFacts(
-        pinned=pinned,
-        shown=PullState(pinned.head, pinned.base, mergeable=False if has_conflict else None),
+        requested=requested,
+        shown=PullState(requested.head, requested.base, mergeable=False if has_conflict else None),
         github_only=GitHubOnly.STACK if is_in_stack else None,
         checks=PullChecks(judge_stored_checks(pull, state, read_text=audience.words)),
         dependency_merged_at=find_last_dependency_merge_time(pull, state),
-        awaits_pin_repair=awaits_repair_of_pins(pull, pinned.head or state.head_commits.get(pull, ""), state),
+        awaits_pin_repair=awaits_repair_of_pins(pull, requested.head or state.head_commits.get(pull, ""), state),
         dropped=tuple(list_dropped_issues(pull, state)),
     )
 
 
 def _find_pin_stage_for_request(candidate: MergeCandidate) -> PinStage | None:
     """Return the stage of the candidate's pins, also for a request that is yet to be made, and would try them again."""
-    pinned = candidate.pinned
+    requested = candidate.requested
     state = candidate.audience.state
-    stage = find_pin_stage(pinned.pull, pinned.head, state)
-    obstacle = find_pin_obstacle(pinned.pull, pinned.head, state)
+    stage = find_pin_stage(requested.pull, requested.head, state)
+    obstacle = find_pin_obstacle(requested.pull, requested.head, state)
     is_tried_again = stage is PinStage.FAILS and obstacle and obstacle.entry < candidate.request.entry
     return PinStage.DUE if is_tried_again else stage
 
 
 def _list_stand_in_pulls(candidate: MergeCandidate) -> set[IssueId]:
-    stand_ins = list_stand_ins(candidate.pinned.pull, candidate.pinned.head, candidate.audience.state)
+    stand_ins = list_stand_ins(candidate.requested.pull, candidate.requested.head, candidate.audience.state)
     return {pull for stand_in in stand_ins for pull in stand_in.pulls}
 
 
@@ -148,7 +150,7 @@ def _list_needs(candidate: MergeCandidate) -> tuple[IssueId, ...]:
     The candidate's gate cannot tell that, since it does not see pull requests in hidden repositories.
     """
     audience = candidate.audience
-    pull = candidate.pinned.pull
+    pull = candidate.requested.pull
     ahead = candidate.list_waiting_ahead()
     expected = {pull, *candidate.list_merged_pulls(), *ahead}
     unexpected = [other.pull for other in candidate.request.pulls if other.pull not in expected]

@@ -14,7 +14,7 @@ from bot.state.feature_tables.landings import LANDINGS, BranchObservation, Landi
 
 async def fetch_commits_before_plan(candidate: MergeCandidate, send: Send) -> tuple[tuple[RepoId, str], ...]:
     """Fetch what each base branch was at before it got the candidate's dependencies or the rest of its plan."""
-    pull = candidate.pinned.pull
+    pull = candidate.requested.pull
     landings = await _fetch_unwatched_landings(candidate, send)
     landings.update(LANDINGS.of(candidate.audience.state))
     oldest_first = sorted(landings, key=lambda merged: (landings[merged].at, landings[merged].entry))
@@ -34,7 +34,7 @@ async def _fetch_unwatched_landings(candidate: MergeCandidate, send: Send) -> di
     state = audience.state
     merged_pulls = {
         item
-        for need in list_dependencies(candidate.pinned.pull, audience)
+        for need in list_dependencies(candidate.requested.pull, audience)
         for item in (need.item, *audience.work.get_neighbours(need.item).closed_by)
         if has_state(item, ItemState.MERGED, state) and item not in LANDINGS.of(state)
     }

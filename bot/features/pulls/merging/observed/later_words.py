@@ -48,7 +48,7 @@ def is_overruled(pull: IssueId, merge_request: MergeRequest, state: State) -> bo
 
 async def judge_unread_words(candidate: MergeCandidate, remote: RemoteRepository) -> Halt | None:
     """Look on GitHub for what polling has not brought yet: stop for a review, and wait for a command."""
-    pull = candidate.pinned.pull
+    pull = candidate.requested.pull
     state = candidate.audience.state
     since = candidate.request.informed_second
     if is_agent_pull(pull, state):  # An earlier review that ecos has yet to read will start a repair.
@@ -77,7 +77,7 @@ async def judge_unread_words(candidate: MergeCandidate, remote: RemoteRepository
 
 async def _fetch_recent_comments(candidate: MergeCandidate, remote: RemoteRepository) -> list[_Text]:
     """Fetch the recent comments on the pull request, its lines, its issues and its plan."""
-    pull = candidate.pinned.pull
+    pull = candidate.requested.pull
     state = candidate.audience.state
     plans = (item for item, request in MERGE_REQUESTS.of(state).items() if request == candidate.request)
     joint_plans = (member.plan for member in list_pull_members(pull, state).values())

@@ -13,7 +13,7 @@ from bot.state.feature_tables.merge_tests import (
     MergeTestOutcome,
     list_tests_of_user,
 )
-from bot.state.feature_tables.merges import OutsideUser, PinnedPull, UntestedReason
+from bot.state.feature_tables.merges import OutsideUser, RequestedPull, UntestedReason
 from bot.state.feature_tables.uses import list_uses
 from bot.state.model import State
 from bot.state.visibility import may_show_code
@@ -25,59 +25,63 @@ _ANY_GAP = MergeTestGap(outcome=MergeTestOutcome.BASE_FAILS)
 
 
 def add_outside_users(
-    pulls: Sequence[PinnedPull],
+    pulls: Sequence[RequestedPull],
     state: State,
     is_named: Callable[[RepoId], bool],
     own_registrations: Sequence[MergeTestRegistration] = (),
-) -> tuple[PinnedPull, ...]:
+) -> tuple[RequestedPull, ...]:
     """Return ``pulls`` with the users that their changes can reach, and that none of them adapts.
 
     ``is_named`` says whether the list may name a repository. ``own_registrations`` are those of the command that asks.
     """
     uses = list_uses(state)
-    inside = {pinned.pull.repo for pinned in pulls if not pinned.is_for_side_branch}
+    inside = {requested.pull.repo for requested in pulls if not requested.is_for_side_branch}
     stored = MERGE_TEST_REGISTRATIONS.of(state)
     registrations = (*own_registrations, *(stored[runner] for runner in sorted(stored)))
 
-    def describe_follower(repo: RepoId, pinned: PinnedPull) -> OutsideUser:
-        user = OutsideUser(repo, follows_branch=True, tester=_choose_tester(repo, pinned, pulls, registrations, state))
+    def describe_follower(repo: RepoId, requested: RequestedPull) -> OutsideUser:
+        user = OutsideUser(
+            repo, follows_branch=True, tester=_choose_tester(repo, requested, pulls, registrations, state)
+        )
         # The list promises no test of a hidden user. It cannot name its failure either, which therefore always stops.
-        return _add_last_results(user, pinned.head, state) if is_named(repo) else replace(user, gap=_ANY_GAP)
+        return _add_last_results(user, requested.head, state) if is_named(repo) else replace(user, gap=_ANY_GAP)
 
-    def add_users(pinned: PinnedPull) -> PinnedPull:
-        followers = find_followers(pinned.pull.repo, uses)
+    def add_users(requested: RequestedPull) -> RequestedPull:
+        followers = find_followers(requested.pull.repo, uses)
         # A pull request that does not depend on the library's was not tested with it, and may stop after its merge.
-        adapted = {pull.repo for own in pulls if own.pull.repo == pinned.pull.repo for pull in own.dependents}
+        adapted = {pull.repo for own in pulls if own.pull.repo == requested.pull.repo for pull in own.dependents}
         covered = inside - (followers - adapted)
         # The commit that moves its pins will change a manifest.
-        reach = ChangeReach.ALL_USERS if pinned.pins else pinned.reach
-        reached_uses = select_reached_uses(pinned.pull.repo, reach, uses)
-        reached = list_outside_users(pinned.pull.repo, covered, reached_uses, state)
-        users = tuple(describe_follower(repo, pinned) if repo in followers else OutsideUser(repo) for repo in reached)
+        reach = ChangeReach.ALL_USERS if requested.pins else requested.reach
+        reached_uses = select_reached_uses(requested.pull.repo, reach, uses)
+        reached = list_outside_users(requested.pull.repo, covered, reached_uses, state)
+        users = tuple(
+            describe_follower(repo, requested) if repo in followers else OutsideUser(repo) for repo in reached
+        )
         spares_followers = any(map(is_named, followers.difference(covered, reached))) and reached_uses != uses
-        return replace(pinned, reach=reach, outside_users=users, spares_followers=spares_followers)
+        return replace(requested, reach=reach, outside_users=users, spares_followers=spares_followers)
 
-    return tuple(pinned if pinned.is_for_side_branch else add_users(pinned) for pinned in pulls)
+    return tuple(requested if requested.is_for_side_branch else add_users(requested) for requested in pulls)
 
 
 def list_pulls_reaching(
-    user: RepoId, pinned: PinnedPull, pulls: Sequence[PinnedPull], state: State
-) -> list[PinnedPull]:
-    """List those ``pulls`` that merge together with ``pinned`` and whose code ``user`` will get, in order."""
+    user: RepoId, requested: RequestedPull, pulls: Sequence[RequestedPull], state: State
+) -> list[RequestedPull]:
+    """List those ``pulls`` that merge together with ``requested`` and whose code ``user`` will get, in order."""
     uses = list_uses(state)
     dependents = {other.pull: other.dependents for other in pulls}
 
     def list_neighbours(pull: IssueId) -> list[IssueId]:
         return [other for other in dependents if other in dependents[pull] or pull in dependents[other]]
 
-    family = {pinned.pull, *find_reachable(pinned.pull, list_neighbours)}
+    family = {requested.pull, *find_reachable(requested.pull, list_neighbours)}
     related = [
         other
         for other in pulls
         if other.pull in family and not other.is_for_side_branch
-        if other.pull.repo != pinned.pull.repo or other.base == pinned.base
+        if other.pull.repo != requested.pull.repo or other.base == requested.base
     ]
-    followed = [pinned, *(other for other in related if user in find_followers(other.pull.repo, uses))]
+    followed = [requested, *(other for other in related if user in find_followers(other.pull.repo, uses))]
     repos = {other.pull.repo for other in followed} | {pin.repo for other in followed for pin in other.pins}
     return [other for other in related if other.pull.repo in repos]
 
@@ -105,18 +109,18 @@ def list_problem_keys(users: Iterable[OutsideUser], is_named: Callable[[RepoId],
 
 def _choose_tester(
     user: RepoId,
-    pinned: PinnedPull,
-    pulls: Sequence[PinnedPull],
+    requested: RequestedPull,
+    pulls: Sequence[RequestedPull],
     registrations: Sequence[MergeTestRegistration],
     state: State,
 ) -> str:
     """Return a profile that has a test command for ``user`` and may run the change there, or "" if none has."""
-    reaching = list_pulls_reaching(user, pinned, pulls, state)
+    reaching = list_pulls_reaching(user, requested, pulls, state)
     for other in reaching:
         if other.test_plan.untested is UntestedReason.UNTRUSTED or not may_show_code(state, other.pull.repo, user):
             return ""
     name = str(state.repositories[user].snapshot.name)
-    own_profile = pinned.test_plan.profile
+    own_profile = requested.test_plan.profile
     if own_profile and all(registration.profile != own_profile for registration in registrations):
         # Its runner is away. The merge waits for it, and it then says whether it has a command.
         patterns = (RepositoryPattern("*", has_tests=True),)
@@ -124,7 +128,7 @@ def _choose_tester(
     else:
         registrations = sorted(registrations, key=lambda registration: registration.profile != own_profile)
     for registration in registrations:
-        job = describe_user_job(pinned.pull, user, registration.profile, (other.pull for other in reaching), state)
+        job = describe_user_job(requested.pull, user, registration.profile, (other.pull for other in reaching), state)
         if registration.covers(name) and is_registered_for_job(
             registration, job, state, has_wrapper=bool(registration.has_wrapper)
         ):

@@ -17,7 +17,14 @@ from bot.state.feature_tables.merge_tests import (
     find_last_user_test_entry,
     list_tests_of_user,
 )
-from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage, OutsideUser, PinnedPull, UserTestRequest
+from bot.state.feature_tables.merges import (
+    MergeCause,
+    MergeNote,
+    MergeStage,
+    OutsideUser,
+    RequestedPull,
+    UserTestRequest,
+)
 from bot.state.feature_tables.pull_tests import find_pin_stage, list_stand_ins
 from bot.state.feature_tables.uses import list_uses
 from bot.state.model import State
@@ -26,20 +33,20 @@ from bot.work.outside_users import find_followers
 
 async def judge_user_tests(candidate: MergeCandidate, send: Send, base_commit: str) -> Halt | None:
     """Return the wait for the test of a user outside the merge or the stop after all tests, or ``None`` to go on."""
-    pinned = candidate.pinned
+    requested = candidate.requested
     request = candidate.request
     state = candidate.audience.state
-    due = [user for user in pinned.outside_users if user.tester and not user.failed_at]
-    if not due or request.skips_tests(pinned):
+    due = [user for user in requested.outside_users if user.tester and not user.failed_at]
+    if not due or request.skips_tests(requested):
         return None
-    if find_pin_stage(pinned.pull, pinned.head, state) not in (None, PinStage.UNMERGED):
+    if find_pin_stage(requested.pull, requested.head, state) not in (None, PinStage.UNMERGED):
         return None  # Its pins halt the merge, and may bring another head.
-    followers = find_followers(pinned.pull.repo, list_uses(state))
+    followers = find_followers(requested.pull.repo, list_uses(state))
     stopping = []
     for user in due:
         if user.repo not in followers:  # It has got a pin since the request, or ecos no longer serves it.
             continue
-        reaching = list_pulls_reaching(user.repo, pinned, request.pulls, state)
+        reaching = list_pulls_reaching(user.repo, requested, request.pulls, state)
         waiting = [other for other in reaching if other.stage is MergeStage.WAITING]
         files = FilesAfterMerges(candidate, waiting, send, base_commit, is_sibling=True)
         test = await _find_current_test(user, waiting, files, candidate)
@@ -55,12 +62,12 @@ async def judge_user_tests(candidate: MergeCandidate, send: Send, base_commit: s
 
 
 async def _find_current_test(
-    user: OutsideUser, pulls: Sequence[PinnedPull], files: FilesAfterMerges, candidate: MergeCandidate
+    user: OutsideUser, pulls: Sequence[RequestedPull], files: FilesAfterMerges, candidate: MergeCandidate
 ) -> MergeTest | None:
     """Find the test since the request in which ``user`` had exactly what the merges of ``pulls`` will give."""
     state = candidate.audience.state
-    has_unmoved_pins = any(list_stand_ins(pinned.pull, pinned.head, state) for pinned in pulls)
-    libraries = {pinned.pull.repo for pinned in pulls}
+    has_unmoved_pins = any(list_stand_ins(requested.pull, requested.head, state) for requested in pulls)
+    libraries = {requested.pull.repo for requested in pulls}
     for test in list_tests_of_user(user.repo, state):
         if test.entry < candidate.request.entry or not libraries <= {row.repo for row in test.files}:
             continue
@@ -71,15 +78,17 @@ async def _find_current_test(
     return None
 
 
-def _build_test_request(user: OutsideUser, reaching: Sequence[PinnedPull], state: State) -> UserTestRequest:
+def _build_test_request(user: OutsideUser, reaching: Sequence[RequestedPull], state: State) -> UserTestRequest:
     uses = list_uses(state)
-    changed = {pinned.pull.repo for pinned in reaching}
+    changed = {requested.pull.repo for requested in reaching}
     downstream = {repo for library in changed for repo in find_followers(library, uses)} - {user.repo}
     between = {repo for repo in downstream if user.repo in find_followers(repo, uses)}
     return UserTestRequest(
         user=user.repo,
         tester=user.tester,
         libraries=tuple(sorted(changed | between)),
-        heads=tuple((pinned.pull, pinned.head) for pinned in reaching if pinned.stage is MergeStage.WAITING),
+        heads=tuple(
+            (requested.pull, requested.head) for requested in reaching if requested.stage is MergeStage.WAITING
+        ),
         after=find_last_user_test_entry(user.repo, state),
     )

@@ -8,7 +8,7 @@ from bot.features.pulls.merging.request.dependencies import list_issues_of_pull
 from bot.features.pulls.merging.testing.tested_texts import describe_failures
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.joint_runs import list_pull_members
-from bot.state.feature_tables.merges import OutsideUser, PinnedPull
+from bot.state.feature_tables.merges import OutsideUser, RequestedPull
 from bot.state.feature_tables.uses import MANIFEST_SUMMARIES, list_unread_repositories, list_uses
 from bot.state.views import get_issue_ref
 from bot.state.visibility import may_readers_know
@@ -27,13 +27,15 @@ class MissingIssues(Record):
 
 
 def describe_outside_users(
-    pinned: PinnedPull, unread: Sequence[RepoId], audience: Audience, language: Language
+    requested: RequestedPull, unread: Sequence[RepoId], audience: Audience, language: Language
 ) -> Markdown:
-    """Say what the merge of ``pinned`` may do to its outside users, in the words after its name.
+    """Say what the merge of ``requested`` may do to its outside users, in the words after its name.
 
     The manifests of the ``unread`` repositories might name further ones.
     """
-    known_users = _describe_users(pinned, audience, language) if has_users_to_name(pinned, audience) else Markdown("")
+    known_users = (
+        _describe_users(requested, audience, language) if has_users_to_name(requested, audience) else Markdown("")
+    )
     if not unread:
         return known_users
     return TEXTS[language].unread_manifests(
@@ -43,9 +45,9 @@ def describe_outside_users(
     )
 
 
-def has_users_to_name(pinned: PinnedPull, audience: Audience) -> bool:
-    has_follower = any(user.follows_branch for user in _list_visible_users(pinned, audience))
-    return has_follower or bool(_list_pinning_users(pinned, audience))
+def has_users_to_name(requested: RequestedPull, audience: Audience) -> bool:
+    has_follower = any(user.follows_branch for user in _list_visible_users(requested, audience))
+    return has_follower or bool(_list_pinning_users(requested, audience))
 
 
 def explain_user_stop(
@@ -88,31 +90,31 @@ def map_unread_repos(pulls: Sequence[IssueId], audience: Audience) -> dict[Issue
     return of_libraries | {pull: [pull.repo] for pull in pulls if pull.repo in unread}
 
 
-def _list_visible_users(pinned: PinnedPull, audience: Audience) -> list[OutsideUser]:
-    return [user for user in pinned.outside_users if audience.can_name_repo(user.repo)]
+def _list_visible_users(requested: RequestedPull, audience: Audience) -> list[OutsideUser]:
+    return [user for user in requested.outside_users if audience.can_name_repo(user.repo)]
 
 
-def _list_pinning_users(pinned: PinnedPull, audience: Audience) -> list[OutsideUser]:
-    """List the users that keep the old version, and have no open work in the plan of ``pinned``."""
-    pinning = [user for user in _list_visible_users(pinned, audience) if not user.follows_branch]
-    plan = _find_plan(pinned.pull, audience) if pinning else None
+def _list_pinning_users(requested: RequestedPull, audience: Audience) -> list[OutsideUser]:
+    """List the users that keep the old version, and have no open work in the plan of ``requested``."""
+    pinning = [user for user in _list_visible_users(requested, audience) if not user.follows_branch]
+    plan = _find_plan(requested.pull, audience) if pinning else None
     at_work = _list_repos_at_work(plan, audience) if plan else set()
     return [user for user in pinning if user.repo not in at_work]
 
 
-def _describe_users(pinned: PinnedPull, audience: Audience, language: Language) -> Markdown:
-    visible = _list_visible_users(pinned, audience)
-    pinning = _list_pinning_users(pinned, audience)
+def _describe_users(requested: RequestedPull, audience: Audience, language: Language) -> Markdown:
+    visible = _list_visible_users(requested, audience)
+    pinning = _list_pinning_users(requested, audience)
     followers = [user for user in visible if user.follows_branch]
     unproven = [user for user in followers if not user.failed_at]
-    tested = [user for user in unproven if user.tester and not pinned.despite_checks]
+    tested = [user for user in unproven if user.tester and not requested.despite_checks]
     return TEXTS[language].outside_users(
         findings=Markdown(" ").join(_describe_problems(followers, audience, language)),
         tested=_list_names(tested, audience),
         unchecked=_list_names((user for user in unproven if user not in tested), audience),
         pinning=_list_names(pinning, audience),
-        despite_checks=pinned.despite_checks,
-        how_to_add=_say_how_to_add(visible, pinned.pull, audience, language),
+        despite_checks=requested.despite_checks,
+        how_to_add=_say_how_to_add(visible, requested.pull, audience, language),
     )
 
 

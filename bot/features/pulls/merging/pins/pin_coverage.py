@@ -10,26 +10,26 @@ from bot.features.pulls.merging.request.candidate import Halt
 from bot.github.pulls import Send
 from bot.record.pins import PackageChange, PinFate, PinRehearsal
 from bot.state.base_branches import find_configured_base
-from bot.state.feature_tables.merges import LibraryPin, MergeCause, MergeNote, MergeStage, PinnedPull
+from bot.state.feature_tables.merges import LibraryPin, MergeCause, MergeNote, MergeStage, RequestedPull
 from bot.state.feature_tables.pull_tests import find_last_result_with_stand_ins
 from bot.state.model import State
 from bot.toolchains.tags import is_same_version, sort_releases
 
 
 def judge_new_rehearsal(
-    rehearsal: PinRehearsal | None, pinned: PinnedPull, libraries: Iterable[PinnedPull] = ()
+    rehearsal: PinRehearsal | None, requested: RequestedPull, libraries: Iterable[RequestedPull] = ()
 ) -> Halt | None:
     """Stop the merge if ``rehearsal`` has found something of which its requester has not been told. Pure.
 
-    ``libraries`` are the unmerged pull requests that ``pinned`` builds on.
+    ``libraries`` are the unmerged pull requests that ``requested`` builds on.
     """
     if rehearsal is None:
         return None
-    shown = pinned.rehearsal or PinRehearsal()
-    names = [change.package for change in list_unshown_changes(rehearsal.changes, pinned)]
+    shown = requested.rehearsal or PinRehearsal()
+    names = [change.package for change in list_unshown_changes(rehearsal.changes, requested)]
     # Even without a rehearsal, the list says which pins need a release.
-    releases = {pin.package for pin in pinned.pins if pin.kind is PinKind.RELEASE}
-    known_repos = {pin.repo for pin in pinned.pins} | {pin.repo for pin in shown.pins}
+    releases = {pin.package for pin in requested.pins if pin.kind is PinKind.RELEASE}
+    known_repos = {pin.repo for pin in requested.pins} | {pin.repo for pin in shown.pins}
     for pin in rehearsal.pins:
         is_announced = pin in shown.pins or (pin.fate is PinFate.RELEASE and pin.package in releases)
         if pin.repo not in known_repos or (pin.needs_person and not is_announced):
@@ -39,17 +39,19 @@ def judge_new_rehearsal(
         pin.kind is PinKind.RELEASE for other in libraries if not other.awaits_pins for pin in other.pins
     )
     has_new_wait = (
-        (shown.do_old_pins_pass or may_library_keep) and rehearsal.do_old_pins_pass is False and not pinned.awaits_pins
+        (shown.do_old_pins_pass or may_library_keep)
+        and rehearsal.do_old_pins_pass is False
+        and not requested.awaits_pins
     )
     if names or has_new_wait or (rehearsal.needs_review and not shown.needs_review):
         return Halt(MergeStage.CHECKS_FAILED, MergeNote(MergeCause.PINS_CHANGED, tuple(dict.fromkeys(names))))
     return None
 
 
-def list_unshown_changes(changes: Collection[PackageChange], pinned: PinnedPull) -> list[PackageChange]:
+def list_unshown_changes(changes: Collection[PackageChange], requested: RequestedPull) -> list[PackageChange]:
     """List the ``changes`` that were not shown, and are no other version of a library from its own source. Pure."""
-    shown = set(pinned.rehearsal.changes if pinned.rehearsal else ())
-    pins = {pin.package: pin for pin in pinned.pins}
+    shown = set(requested.rehearsal.changes if requested.rehearsal else ())
+    pins = {pin.package: pin for pin in requested.pins}
 
     def is_library_version(change: PackageChange) -> bool:
         if (pin := pins.get(change.package)) is None:
@@ -61,23 +63,27 @@ def list_unshown_changes(changes: Collection[PackageChange], pinned: PinnedPull)
     return [change for change in changes if not (change in shown or is_library_version(change))]
 
 
-async def are_changes_covered(changes: Collection[PackageChange], pinned: PinnedPull, state: State, send: Send) -> bool:
-    """Return whether the request for ``pinned`` covers a move of its pins with these ``changes``. Raises Outage."""
-    changes = [await _resolve_go_tag(change, pinned, state, send) for change in changes]
-    if list_unshown_changes(changes, pinned):
+async def are_changes_covered(
+    changes: Collection[PackageChange], requested: RequestedPull, state: State, send: Send
+) -> bool:
+    """Return whether the request for ``requested`` covers a move of its pins with these ``changes``. Raises Outage."""
+    changes = [await _resolve_go_tag(change, requested, state, send) for change in changes]
+    if list_unshown_changes(changes, requested):
         return False
-    for pin in pinned.pins:
+    for pin in requested.pins:
         commits = {change.version for change in changes if change.package == pin.package and _adds_commit(change, pin)}
         for commit in sorted(commits):
-            if not await _is_merge_or_descendant(commit, pin, pinned, state, send):
+            if not await _is_merge_or_descendant(commit, pin, requested, state, send):
                 return False
     return True
 
 
-async def _resolve_go_tag(change: PackageChange, pinned: PinnedPull, state: State, send: Send) -> PackageChange:
+async def _resolve_go_tag(change: PackageChange, requested: RequestedPull, state: State, send: Send) -> PackageChange:
     """Return ``change`` with its commit. Go names a commit by its tag if it has one, which ``go.sum`` fixes."""
     pins = (
-        pin for pin in pinned.pins if (pin.toolchain, pin.package, pin.kind) == ("go", change.package, PinKind.COMMIT)
+        pin
+        for pin in requested.pins
+        if (pin.toolchain, pin.package, pin.kind) == ("go", change.package, PinKind.COMMIT)
     )
     remote = next((find_remote_repository(pin.repo, state, send) for pin in pins), None)
     if remote is None or change.is_removed or not re.fullmatch(r"\d+\.\d+\.\d+", change.version):
@@ -103,7 +109,9 @@ def _adds_commit(change: PackageChange, pin: LibraryPin) -> bool:
     return not change.is_removed and re.fullmatch(pattern, change.version) is not None
 
 
-async def _is_merge_or_descendant(commit: str, pin: LibraryPin, pinned: PinnedPull, state: State, send: Send) -> bool:
+async def _is_merge_or_descendant(
+    commit: str, pin: LibraryPin, requested: RequestedPull, state: State, send: Send
+) -> bool:
     """Return whether ``commit`` is on the library's base or default branch, and has all merges that stood in."""
     remote = find_remote_repository(pin.repo, state, send)
     if remote is None:
@@ -111,7 +119,7 @@ async def _is_merge_or_descendant(commit: str, pin: LibraryPin, pinned: PinnedPu
     branches = (find_configured_base(state, pin.repo), (await remote.fetch_merge_settings()).default_branch)
     if not any([await _is_on_branch(commit, branch, remote) for branch in branches if branch]):
         return False
-    merges = await fetch_needed_merges(pinned.pull, pin.repo, state, remote)
+    merges = await fetch_needed_merges(requested.pull, pin.repo, state, remote)
     return bool(merges) and [await remote.fetch_merge_base(commit, merge) for merge in merges] == merges
 
 

@@ -18,7 +18,7 @@ from bot.features.pulls.merging.request.pin_choice import (
 from bot.features.pulls.merging.request.texts import render_merge_command
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.landings import is_held_by_library_branch
-from bot.state.feature_tables.merges import PinnedPull, find_merge_request
+from bot.state.feature_tables.merges import RequestedPull, find_merge_request
 from bot.state.feature_tables.pull_tests import find_pin_obstacle, find_pin_stage, list_stand_ins
 from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown, MessageTemplates
@@ -26,29 +26,29 @@ from bot.text.templates import Markdown, MessageTemplates
 _TEXTS = MessageTemplates(__file__)
 
 
-def announce_pins(pinned: PinnedPull, reader: PinReader, *, despite_checks: bool = False) -> Markdown:
+def announce_pins(requested: RequestedPull, reader: PinReader, *, despite_checks: bool = False) -> Markdown:
     """Return the whole sentences that say what becomes of each pin. They are empty without pins."""
     audience = reader.audience
     state = audience.state
-    if not any(audience.can_name_repo(pin.repo) for pin in pinned.pins):
+    if not any(audience.can_name_repo(pin.repo) for pin in requested.pins):
         return Markdown("")
-    if pinned.rehearsal and pinned.rehearsal.has_failed:
-        return reader.say.trial_failed(name=str(get_issue_ref(state, pinned.pull)))
-    sentences = [*_announce_fates(pinned, reader)]
-    if pinned.rehearsal is None and not find_obstacle_for_person(pinned, state):
-        plan = pinned.test_plan
-        has_test = not (despite_checks or pinned.despite_checks or plan.untested or plan.comes_late)
-        sentences.append(reader.say.pins_untried(waits=pinned.awaits_pins, has_test=has_test))
-    if may_keep_pins(pinned, state):
+    if requested.rehearsal and requested.rehearsal.has_failed:
+        return reader.say.trial_failed(name=str(get_issue_ref(state, requested.pull)))
+    sentences = [*_announce_fates(requested, reader)]
+    if requested.rehearsal is None and not find_obstacle_for_person(requested, state):
+        plan = requested.test_plan
+        has_test = not (despite_checks or requested.despite_checks or plan.untested or plan.comes_late)
+        sentences.append(reader.say.pins_untried(waits=requested.awaits_pins, has_test=has_test))
+    if may_keep_pins(requested, state):
         sentences.append(reader.say.how_to_wait(is_comment=audience.where is not None))
     return Markdown(" ").join(sentences)
 
 
-def _announce_fates(pinned: PinnedPull, reader: PinReader) -> Iterator[Markdown]:
+def _announce_fates(requested: RequestedPull, reader: PinReader) -> Iterator[Markdown]:
     audience = reader.audience
-    fates = list_pin_fates(pinned, audience.state)
-    has_names = reader.may_see_names(pinned.pull)
-    pins_by_library = {pin.repo: pin for pin in pinned.pins if audience.can_name_repo(pin.repo)}
+    fates = list_pin_fates(requested, audience.state)
+    has_names = reader.may_see_names(requested.pull)
+    pins_by_library = {pin.repo: pin for pin in requested.pins if audience.can_name_repo(pin.repo)}
     for library, pin in pins_by_library.items():
         own_fates = [tried for tried in fates if tried.repo == library]
         if not own_fates:
@@ -56,14 +56,14 @@ def _announce_fates(pinned: PinnedPull, reader: PinReader) -> Iterator[Markdown]
         for fate in dict.fromkeys(tried.fate for tried in own_fates):
             packages = sorted({tried.package for tried in own_fates if tried.fate is fate})
             yield reader.say.pin_announced(
-                program=audience.render_repo_name(pinned.pull.repo),
+                program=audience.render_repo_name(requested.pull.repo),
                 library=audience.render_repo_name(library),
                 packages=reader.quote_names(packages) if has_names else "",
                 fate=fate.value,
                 kind=pin.kind.value,
                 release=pin.release,
-                waits=pinned.awaits_pins,
-                old_pins_pass=do_old_pins_pass(pinned, audience.state),
+                waits=requested.awaits_pins,
+                old_pins_pass=do_old_pins_pass(requested, audience.state),
             )
 
 
@@ -97,8 +97,8 @@ def describe_pin_stage(
 def _offer_old_pin(pull: IssueId, audience: Audience, language: Language) -> Markdown | None:
     """Say how to merge with the old pin, unless another pull request of the request needs the new one."""
     if merge := find_merge_request(pull, audience.state):
-        request, pinned = merge
-        if pinned.awaits_pins and pull not in list_unforced_waits(request.pulls, audience.state):
+        request, requested = merge
+        if requested.awaits_pins and pull not in list_unforced_waits(request.pulls, audience.state):
             return None
     item = find_requested_item(pull, audience)
     return _TEXTS[language].old_pin_offered(how=render_merge_command(item, audience, language))

@@ -8,7 +8,7 @@ from bot.basics.vocabulary import IssueId, Language, RepoId
 from bot.features.pulls.merging.request.arguments import PinSideEffect
 from bot.orchestrator.say.audience import Audience
 from bot.record.pins import PackageChange, PinRehearsal
-from bot.state.feature_tables.merges import MergeCause, PinnedPull
+from bot.state.feature_tables.merges import MergeCause, RequestedPull
 from bot.state.feature_tables.pull_tests import find_pin_result, get_pull_tests
 from bot.state.model import State
 from bot.state.views import get_issue_ref
@@ -54,13 +54,15 @@ class PinReader(Record):
         return self.audience.may_read_code(repo) and (self.readable is None or repo in self.readable)
 
 
-def list_pin_side_effects(pinned: PinnedPull, reader: PinReader, *, in_full: bool = False) -> tuple[PinSideEffect, ...]:
+def list_pin_side_effects(
+    requested: RequestedPull, reader: PinReader, *, in_full: bool = False
+) -> tuple[PinSideEffect, ...]:
     """List what the move does besides moving the pins. Only a list ``in_full`` has every plain upgrade."""
-    rehearsal = pinned.rehearsal or PinRehearsal()
+    rehearsal = requested.rehearsal or PinRehearsal()
     say = reader.say
-    name = str(get_issue_ref(reader.audience.state, pinned.pull))
+    name = str(get_issue_ref(reader.audience.state, requested.pull))
     side_effects: list[PinSideEffect] = []
-    if reader.may_see_names(pinned.pull):
+    if reader.may_see_names(requested.pull):
         side_effects += _list_new_sources(rehearsal.changes, reader)
         if changes := _describe_changes(rehearsal.changes, name, reader, in_full=in_full):
             side_effects.append(PinSideEffect(str(changes)))
@@ -80,10 +82,10 @@ def list_pin_side_effects(pinned: PinnedPull, reader: PinReader, *, in_full: boo
     return tuple(side_effects)
 
 
-def name_unshown_side_effects(pinned: PinnedPull, reader: PinReader) -> Markdown:
+def name_unshown_side_effects(requested: RequestedPull, reader: PinReader) -> Markdown:
     """Return the sentence that names what a new rehearsal has found, if that has stopped the merge."""
-    note = pinned.note
-    if note and note.cause is MergeCause.PINS_CHANGED and note.names and reader.may_see_names(pinned.pull):
+    note = requested.note
+    if note and note.cause is MergeCause.PINS_CHANGED and note.names and reader.may_see_names(requested.pull):
         return reader.say.unshown_findings(names=reader.quote_names(note.names))
     return Markdown("")
 

@@ -88,8 +88,8 @@ class FactReader:
         *,
         with_history: bool,
     ) -> PullFacts:
-        pinned = facts.pinned
-        candidate = MergeCandidate(self._merge.request, pinned, self._audience, self._merge.now)
+        requested = facts.requested
+        candidate = MergeCandidate(self._merge.request, requested, self._audience, self._merge.now)
         state = self._audience.state
         match group:
             case FactGroup.PULL:
@@ -99,28 +99,30 @@ class FactReader:
             case FactGroup.OBSTACLES:
                 return replace(facts, has_unmet_obstacle=await _has_unmet_obstacle(candidate, self._reads))
             case FactGroup.DROPPED_WORK:
-                dropped = await fetch_dropped_issues(pinned.pull, facts.shown.head, state, self._reads)
+                dropped = await fetch_dropped_issues(requested.pull, facts.shown.head, state, self._reads)
                 return replace(facts, dropped=tuple(dropped))
             case FactGroup.RIGHTS:
                 github_only = await _find_github_only(remote_pull, remote) if state.policy.merge else None
                 refusal = await _find_refusal(candidate, remote)
-                demands = await fetch_base_demands(pinned.pull, remote_pull, remote, state)
+                demands = await fetch_base_demands(requested.pull, remote_pull, remote, state)
                 facts = replace(facts, refusal=refusal, github_only=github_only, demands=demands)
                 if not (facts.awaited and state.policy.merge):
                     return facts
                 return replace(facts, lacks_workflow_right=await _lacks_workflow_right(remote_pull, remote))
             case FactGroup.REMOVED_COMMITS:
-                return replace(facts, removed_commits=await judge_removed_commits(pinned.head, pinned.base, remote))
+                return replace(
+                    facts, removed_commits=await judge_removed_commits(requested.head, requested.base, remote)
+                )
             case FactGroup.LANDINGS:
                 return await _renew_red_landings(facts, candidate, self._reads)
             case FactGroup.MUTUAL_CONFLICTS:
                 return replace(facts, mutual_conflicts=await fetch_mutual_conflicts(candidate, remote))
             case FactGroup.TEST:
-                base_commit = await remote.fetch_branch_tip(pinned.base)
+                base_commit = await remote.fetch_branch_tip(requested.base)
                 test = await _judge_tests(candidate, self._reads, base_commit)
                 return replace(facts, base_commit=base_commit, test=test)
             case FactGroup.QUEUE:
-                related = list_related_pulls(pinned.pull, self._merge)
+                related = list_related_pulls(requested.pull, self._merge)
                 return replace(facts, queue=judge_queue(candidate, facts.test or UpdateBranch(), related))
             case FactGroup.DEPENDENCIES:
                 is_unsure = _has_unread_description(candidate, remote_pull)
@@ -161,13 +163,13 @@ async def _judge_tests(candidate: MergeCandidate, send: Send, base_commit: str) 
 
 
 async def _read_once_more(facts: PullFacts, candidate: MergeCandidate, remote: RemoteRepository) -> PullFacts:
-    pinned = facts.pinned
-    remote_pull = await remote.fetch_pull(pinned.pull.number)
+    requested = facts.requested
+    remote_pull = await remote.fetch_pull(requested.pull.number)
     return replace(
         facts,
         shown=_convert_pull(remote_pull) if remote_pull else replace(facts.shown, is_open=False),
         test=await _judge_tests(candidate, remote.send, facts.base_commit),
-        has_base_moved=await remote.fetch_branch_tip(pinned.base) != facts.base_commit,
+        has_base_moved=await remote.fetch_branch_tip(requested.base) != facts.base_commit,
     )
 
 
@@ -175,11 +177,11 @@ async def _find_announced_commit(
     commit: str, candidate: MergeCandidate, remote: RemoteRepository
 ) -> AnnouncedCommit | None:
     """Return the step that covers the new head ``commit``, if it has only what the requester was told of."""
-    pinned = candidate.pinned
+    requested = candidate.requested
     remote = _bypass_shared_reads(remote)  # The commit may be newer than the shared answers.
     if await _is_announced_pin(commit, candidate, remote):
         return AnnouncedCommit(commit)
-    if pinned.may_update and await merges_only_base(remote, pinned.head, commit, pinned.base):
+    if requested.may_update and await merges_only_base(remote, requested.head, commit, requested.base):
         return AnnouncedCommit(commit, merges_base=True)
     return None
 
@@ -189,19 +191,19 @@ async def _is_announced_pin(commit: str, candidate: MergeCandidate, remote: Remo
 
     The runner's word is not enough, since it may have an agent's token. So ecos reads the diff itself.
     """
-    pinned = candidate.pinned
-    result = find_commit_result(pinned.pull, commit, candidate.audience.state)
-    if result is None or result.moved_from != pinned.head or not pinned.pins:
+    requested = candidate.requested
+    result = find_commit_result(requested.pull, commit, candidate.audience.state)
+    if result is None or result.moved_from != requested.head or not requested.pins:
         return False
-    packages = [(pin.toolchain, pin.package) for pin in pinned.pins]
-    changes = await fetch_package_changes(remote, pinned.head, commit, packages, pinned.base)
-    return changes is not None and await are_changes_covered(changes, pinned, candidate.audience.state, remote.send)
+    packages = [(pin.toolchain, pin.package) for pin in requested.pins]
+    changes = await fetch_package_changes(remote, requested.head, commit, packages, requested.base)
+    return changes is not None and await are_changes_covered(changes, requested, candidate.audience.state, remote.send)
 
 
 async def _has_unmet_obstacle(candidate: MergeCandidate, send: Send) -> bool:
     audience = candidate.audience
     expected_merges = [*candidate.list_merged_pulls(), *candidate.list_waiting_ahead()]
-    obstacles = list_merge_obstacles(candidate.pinned.pull, expected_merges, audience)
+    obstacles = list_merge_obstacles(candidate.requested.pull, expected_merges, audience)
     return await is_any_obstacle_unmet([*obstacles, *list_pin_obstacles(candidate)], audience.state, send)
 
 
@@ -217,7 +219,7 @@ async def _find_refusal(candidate: MergeCandidate, remote: RemoteRepository) -> 
     as_user = state.app is not None and state.app.as_user
     if state.policy.merge and as_user and (await remote.fetch_merge_settings()).is_read_only:
         return MergeStage.FORBIDDEN
-    return await remote.find_push_refusal(requester, candidate.pinned.base, as_user=as_user)
+    return await remote.find_push_refusal(requester, candidate.requested.base, as_user=as_user)
 
 
 async def _lacks_workflow_right(remote_pull: MergeablePull, remote: RemoteRepository) -> bool:
@@ -239,7 +241,7 @@ async def _renew_red_landings(facts: PullFacts, candidate: MergeCandidate, send:
     """Look again at the red base branches, which may have been mended just before the request."""
     landings = dict(facts.landings)
     for merged, landing in facts.landings:
-        if landing.observation.health is BranchHealth.RED and not candidate.request.waives_ci(facts.pinned):
+        if landing.observation.health is BranchHealth.RED and not candidate.request.waives_ci(facts.requested):
             observation = await inspect_landing(merged, landing, candidate.audience.state, send, candidate.now)
             landings[merged] = replace(landing, observation=observation)
     return replace(facts, landings=tuple(landings.items()))
@@ -247,7 +249,7 @@ async def _renew_red_landings(facts: PullFacts, candidate: MergeCandidate, send:
 
 def _has_unread_description(candidate: MergeCandidate, remote_pull: MergeablePull) -> bool:
     """Tell whether the description may state a dependency that ecos has yet to read."""
-    snapshot = candidate.audience.state.items[candidate.pinned.pull]
+    snapshot = candidate.audience.state.items[candidate.requested.pull]
     if to_instant(remote_pull.updated_at) < snapshot.updated_at:
         return False
     description = candidate.audience.words(snapshot.body) if snapshot.body else ""
@@ -258,7 +260,7 @@ async def _has_open_dependency(candidate: MergeCandidate, send: Send) -> bool:
     """Return whether a dependency is open, even if it was reopened and ecos has yet to hear of that."""
     audience = candidate.audience
     merged = candidate.list_merged_pulls()
-    gate = evaluate_gate_after(candidate.pinned.pull, merged, audience)
+    gate = evaluate_gate_after(candidate.requested.pull, merged, audience)
     if not gate.can_merge:
         return True
     finished = list_items_finished_by(merged, audience)

@@ -44,7 +44,7 @@ from bot.record.merge_tests import MergeTestRegistration
 from bot.record.snapshots import Actor
 from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.branch_inspections import get_change_reach
-from bot.state.feature_tables.merges import ALREADY_READY, PinnedPull
+from bot.state.feature_tables.merges import ALREADY_READY, RequestedPull
 from bot.state.feature_tables.pull_tests import list_unmoved_pins
 from bot.state.model import State
 
@@ -69,20 +69,20 @@ class MergeListing(Record):
     reaches: dict[IssueId, ChangeReach] = field(default_factory=dict)
     """Whom each of ``pulls`` can reach at its listed head commit."""
 
-    def pin_pulls(
+    def build_requested_pulls(
         self,
         state: State,
         registrations: Sequence[MergeTestRegistration] = (),
         *,
         releases: Sequence[NamedRelease] = (),
         wait_for_pins: bool = False,
-    ) -> tuple[PinnedPull, ...]:
+    ) -> tuple[RequestedPull, ...]:
         """Return the pull requests to merge, each fixed to its current head commit and base branch.
 
         Raises UserMistake if one of ``releases`` fits no pin.
         """
-        pinned_pulls = tuple(
-            PinnedPull(
+        requested_pulls = tuple(
+            RequestedPull(
                 pull,
                 remote_pull.head_commit,
                 remote_pull.base_name,
@@ -104,8 +104,8 @@ class MergeListing(Record):
             )
             for pull, remote_pull in self.pulls.items()
         )
-        pinned_pulls = apply_named_releases(pinned_pulls, releases, state)
-        return plan_pins(mark_late_tests(pinned_pulls, state), state, wait_for_pins=wait_for_pins)
+        requested_pulls = apply_named_releases(requested_pulls, releases, state)
+        return plan_pins(mark_late_tests(requested_pulls, state), state, wait_for_pins=wait_for_pins)
 
 
 async def fetch_merge_listing(

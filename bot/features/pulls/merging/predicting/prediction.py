@@ -42,7 +42,7 @@ from bot.state.feature_tables.branch_inspections import get_change_reach
 from bot.state.feature_tables.branches import goes_into_side_branch
 from bot.state.feature_tables.landings import LANDINGS
 from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome, find_known_failure, list_tests_of_head
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MethodSubstitute, PinnedPull
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MethodSubstitute, RequestedPull
 from bot.state.feature_tables.pull_tests import list_unmoved_pins
 from bot.state.feature_tables.repairs import is_open_same_repo_pull
 from bot.state.model import State
@@ -68,8 +68,8 @@ def predict_from_state(
     if selection.obstacles and (just_closed := list_just_finished_items(LANDINGS.of(state), audience)):
         selection = select_pulls(pulls, audience, refused=refused, side_pulls=side_pulls, just_closed=just_closed)
     dependents = map_dependents([pull for pull in pulls if pull not in outsiders], audience)
-    pinned_pulls = [pin_stored_pull(pull, audience, dependents[pull]) for pull in selection.taken]
-    merge = _imagine_request(item, pinned_pulls, audience, waivers, is_alone=is_alone)
+    requested_pulls = [foresee_requested_pull(pull, audience, dependents[pull]) for pull in selection.taken]
+    merge = _imagine_request(item, requested_pulls, audience, waivers, is_alone=is_alone)
     left_out = (*selection.left_out, *leave_out_inferred_pulls(item, audience))
     return MergePrediction(selection.taken, left_out, _list_halted_pulls(merge, state))
 
@@ -91,7 +91,7 @@ async def fetch_prediction(
     more requests, it also names a usual check that has not come, and asks about those around a pull request.
     Only if its list ``is_shown`` does it read which checks the merge would not wait for, and its methods.
     """
-    merge = _imagine_request(item, listing.pin_pulls(audience.state), audience, waivers)
+    merge = _imagine_request(item, listing.build_requested_pulls(audience.state), audience, waivers)
     merge = replace(merge, request=replace(merge.request, by=requester or DASHBOARD_OPERATOR))
     reader = FactReader(merge, audience, reads)
     conflicting = {pull for pull, facts in merge.pulls.items() if facts.shown.mergeable is False}
@@ -102,7 +102,9 @@ async def fetch_prediction(
             await reader.read(pull, group)
         facts = merge.pulls[pull]
         # One that is not listed would get a request of its own, for the head and base that it has now.
-        merge.pulls[pull] = replace(facts, pinned=replace(facts.pinned, head=facts.shown.head, base=facts.shown.base))
+        merge.pulls[pull] = replace(
+            facts, requested=replace(facts.requested, head=facts.shown.head, base=facts.shown.base)
+        )
         if is_thorough or pull in listing.pulls:
             await reader.read(pull, FactGroup.RIGHTS)
             await reader.read(pull, FactGroup.REMOVED_COMMITS)
@@ -151,7 +153,7 @@ def _find_substitute(facts: PullFacts, options: MethodOptions) -> MethodSubstitu
     shown = facts.shown
     if shown.mergeable is False:  # Then it is not rebaseable either, and the list names the conflict.
         return options.find_substitute(rebaseable=True)
-    may_get_commit = facts.pinned.pins or facts.pinned.may_update
+    may_get_commit = facts.requested.pins or facts.requested.may_update
     return options.find_substitute(None if shown.rebaseable and may_get_commit else shown.rebaseable)
 
 
@@ -178,7 +180,7 @@ async def fetch_thorough_prediction(item: IssueId, audience: Audience, reads: Sh
 
 def _imagine_request(
     item: IssueId,
-    pinned_pulls: Sequence[PinnedPull],
+    requested_pulls: Sequence[RequestedPull],
     audience: Audience,
     waivers: Waivers | None,
     *,
@@ -188,8 +190,8 @@ def _imagine_request(
     state = audience.state
     waivers = waivers or _find_waivers_in_force(item, state)
     around = compute_merge_sequence_around(item, audience).free if is_pull(item, audience) and not is_alone else ()
-    pulls = {step.item: pin_stored_pull(step.item, audience) for step in around}
-    pulls.update((pinned.pull, pinned) for pinned in pinned_pulls)
+    pulls = {step.item: foresee_requested_pull(step.item, audience) for step in around}
+    pulls.update((requested.pull, requested) for requested in requested_pulls)
     request = MergeRequest(
         by=DASHBOARD_OPERATOR,
         at=max(audience.now or state.recorded_at, state.recorded_at),
@@ -209,10 +211,13 @@ def _find_waivers_in_force(item: IssueId, state: State) -> Waivers:
     if request is None or not request.waiting_pulls:
         # The request for a plan also covers its pull requests, and the other way round.
         waived = [
-            pinned.pull for other in requests.values() for pinned in other.waiting_pulls if other.skips_tests(pinned)
+            requested.pull
+            for other in requests.values()
+            for requested in other.waiting_pulls
+            if other.skips_tests(requested)
         ]
         return Waivers(named=waived)
-    named = [pinned.pull for pinned in request.pulls if pinned.despite_checks]
+    named = [requested.pull for requested in request.pulls if requested.despite_checks]
     return Waivers(request.despite_checks, named, request.without_ci)
 
 
@@ -221,26 +226,28 @@ def _collect_facts_one_by_one(
 ) -> MergeFacts:
     """Collect the facts of pull requests that each get a request of their own, and so hold back no dependency."""
     pulls: dict[IssueId, PullFacts] = {}
-    for pinned in request.pulls:
-        facts = collect_pull_facts(MergeCandidate(replace(request, pulls=(pinned,)), pinned, audience, request.at))
-        needed = steps[pinned.pull].first if pinned.pull in steps else ()
+    for requested in request.pulls:
+        facts = collect_pull_facts(
+            MergeCandidate(replace(request, pulls=(requested,)), requested, audience, request.at)
+        )
+        needed = steps[requested.pull].first if requested.pull in steps else ()
         closers = (closer for item in needed for closer in audience.work.get_neighbours(item).closed_by)
         ahead = tuple(pull for pull in sorted({*needed, *closers}) if pull in pulls)
-        pulls[pinned.pull] = replace(facts, awaited=ahead, needs=ahead, has_unmet_obstacle=False) if ahead else facts
+        pulls[requested.pull] = replace(facts, awaited=ahead, needs=ahead, has_unmet_obstacle=False) if ahead else facts
     return MergeFacts(request=request, pulls=pulls, now=request.at)
 
 
-def pin_stored_pull(pull: IssueId, audience: Audience, dependents: Collection[IssueId] = ()) -> PinnedPull:
+def foresee_requested_pull(pull: IssueId, audience: Audience, dependents: Collection[IssueId] = ()) -> RequestedPull:
     """Return ``pull`` as a request would have it, from what ecos has read."""
     head = audience.state.head_commits.get(pull, "")
     may_update = is_open_same_repo_pull(pull, audience.state)
     pins = list_unmoved_pins(pull, head, audience.state)
-    return PinnedPull(pull, head, "", pins=pins, may_update=may_update, dependents=tuple(sorted(dependents)))
+    return RequestedPull(pull, head, "", pins=pins, may_update=may_update, dependents=tuple(sorted(dependents)))
 
 
-def pin_stored_pulls(
+def foresee_requested_pulls(
     listed: Sequence[IssueId], audience: Audience, reaches: Iterable[tuple[IssueId, ChangeReach]] = ()
-) -> tuple[PinnedPull, ...]:
+) -> tuple[RequestedPull, ...]:
     """Return ``listed`` with the tests, pins and users that a bare request would announce, from what ecos has read.
 
     The ``reaches`` of a prediction are newer than the stored ones.
@@ -248,17 +255,17 @@ def pin_stored_pulls(
     state = audience.state
     predicted = dict(reaches)
     dependents = map_dependents(listed, audience)
-    stored = (pin_stored_pull(pull, audience, dependents[pull]) for pull in listed)
+    stored = (foresee_requested_pull(pull, audience, dependents[pull]) for pull in listed)
     # Only GitHub knows whether a branch must be up to date.
     pulls = tuple(
         replace(
-            pinned,
+            requested,
             may_update=False,
-            reach=predicted.get(pinned.pull) or get_change_reach(pinned.pull, pinned.head, state),
-            is_for_side_branch=goes_into_side_branch(pinned.pull, state),
-            test_plan=preview_merge_test(pinned.pull, pinned.head, state),
+            reach=predicted.get(requested.pull) or get_change_reach(requested.pull, requested.head, state),
+            is_for_side_branch=goes_into_side_branch(requested.pull, state),
+            test_plan=preview_merge_test(requested.pull, requested.head, state),
         )
-        for pinned in stored
+        for requested in stored
     )
     return add_outside_users(plan_pins(mark_late_tests(pulls, state), state), state, audience.can_name_repo)
 
@@ -274,18 +281,18 @@ def _judge_with_known_failures(merge: MergeFacts, state: State) -> dict[IssueId,
     """Judge ``merge`` as if each failed test failed again, and mark the stops that a pass would end or change."""
     failures: dict[IssueId, Halt | None] = {}
     lasting_failures: dict[IssueId, Halt | None] = {}
-    for pinned in merge.request.waiting_pulls:
-        failure = find_known_failure(pinned.pull, pinned.head, state, pinned.base_digest)
-        conflict = _find_tested_conflict(pinned, state)
-        if not (failure or conflict) or merge.request.skips_tests(pinned):
+    for requested in merge.request.waiting_pulls:
+        failure = find_known_failure(requested.pull, requested.head, state, requested.base_digest)
+        conflict = _find_tested_conflict(requested, state)
+        if not (failure or conflict) or merge.request.skips_tests(requested):
             continue
         # Only a pull request that GitHub has listed has a base and a plan.
-        plan = pinned.test_plan if pinned.base else preview_merge_test(pinned.pull, pinned.head, state)
+        plan = requested.test_plan if requested.base else preview_merge_test(requested.pull, requested.head, state)
         # Without a new test, only GitHub's word on a conflict counts.
         if known := (conflict or failure) if plan.profile else failure:
-            failures[pinned.pull] = judge_outcome(known)
-        if failure and (not plan.profile or merge.pulls[pinned.pull].github_only):  # No request tests it again.
-            lasting_failures[pinned.pull] = failures[pinned.pull]
+            failures[requested.pull] = judge_outcome(known)
+        if failure and (not plan.profile or merge.pulls[requested.pull].github_only):  # No request tests it again.
+            lasting_failures[requested.pull] = failures[requested.pull]
     halts = _judge_with_tests(merge, failures)
     after_passes = halts if failures == lasting_failures else _judge_with_tests(merge, lasting_failures)
     for pull, halt in halts.items():
@@ -294,9 +301,9 @@ def _judge_with_known_failures(merge: MergeFacts, state: State) -> dict[IssueId,
     return halts
 
 
-def _find_tested_conflict(pinned: PinnedPull, state: State) -> MergeTest | None:
+def _find_tested_conflict(requested: RequestedPull, state: State) -> MergeTest | None:
     """Return the last test of a pull request if it has met a conflict between just its head and its base."""
-    test = next(iter(list_tests_of_head(pinned.pull, pinned.head, state, pinned.base_digest)), None)
+    test = next(iter(list_tests_of_head(requested.pull, requested.head, state, requested.base_digest)), None)
     if test is None or test.outcome is not MergeTestOutcome.CONFLICT or test.is_script_outdated:
         return None
     own_files, *siblings = test.files

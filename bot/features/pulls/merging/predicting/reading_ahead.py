@@ -63,23 +63,23 @@ async def read_ahead_for_judging(
     basics: list[Reader] = []
     guards = [*further]
     for candidate in candidates:
-        pinned = candidate.pinned
-        remote = find_remote_repository(pinned.pull.repo, candidate.audience.state, reads)
+        requested = candidate.requested
+        remote = find_remote_repository(requested.pull.repo, candidate.audience.state, reads)
         if remote is None:
             continue
         basics += (
-            partial(remote.fetch_pull, pinned.pull.number),
-            partial(remote.fetch_branch_tip, pinned.base),
+            partial(remote.fetch_pull, requested.pull.number),
+            partial(remote.fetch_branch_tip, requested.base),
             partial(remote.fetch_recent_pulls, RECENT_PULLS_TO_LIST),
-            partial(fetch_workflows, pinned.head, remote),
-            *_list_ci_readers(pinned.head, remote),
+            partial(fetch_workflows, requested.head, remote),
+            *_list_ci_readers(requested.head, remote),
         )
         guards += (
-            partial(_fetch_checks, pinned.pull, remote),
+            partial(_fetch_checks, requested.pull, remote),
             partial(judge_merge_test, candidate, reads),
-            partial(fetch_dropped_issues, pinned.pull, pinned.head, candidate.audience.state, reads),
+            partial(fetch_dropped_issues, requested.pull, requested.head, candidate.audience.state, reads),
             partial(judge_unread_words, candidate, remote),
-            partial(judge_removed_commits, pinned.head, pinned.base, remote),
+            partial(judge_removed_commits, requested.head, requested.base, remote),
         )
     await reads.read_ahead(basics)
     await reads.read_ahead(guards)

@@ -34,9 +34,9 @@ def summarize_merge(item: IssueId, audience: Audience, reader: PinReader | None 
     work = audience.work
     request = MERGE_REQUESTS.of(state).get(item)
     stages = {
-        pinned.pull: pinned.stage
-        for pinned in (request.pulls if request else ())
-        if pinned.pull in state.items and audience.can_see_item(pinned.pull)
+        requested.pull: requested.stage
+        for requested in (request.pulls if request else ())
+        if requested.pull in state.items and audience.can_see_item(requested.pull)
     }
     parts = find_parts(item, audience, FOREVER).difference(stages)
     pulls = [part for part in (*sorted(parts), *stages) if is_pull(part, audience)]

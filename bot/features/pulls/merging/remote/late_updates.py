@@ -39,18 +39,24 @@ class LateUpdateFinder:
 def _list_possible_updates(state: State) -> Iterator[tuple[MergeStepDue, str]]:
     """Yield the step that would record each possible update, with the name of the base."""
     for item, request in sorted(MERGE_REQUESTS.of(state).items()):
-        for pinned in request.pulls:
-            head = state.head_commits.get(pinned.pull)
-            if not (pinned.may_update and head):
+        for requested in request.pulls:
+            head = state.head_commits.get(requested.pull)
+            if not (requested.may_update and head):
                 continue
             answered_heads = {
                 old_head
-                for change in get_repair_state(pinned.pull, state).requests
+                for change in get_repair_state(requested.pull, state).requests
                 if change.flaw in (RepairReason.CHANGES, RepairReason.ASKED) and head not in change.heads
                 for old_head in change.heads
             }
             for old_head in sorted(answered_heads):
                 step = MergeStepDue(
-                    item, request.at, pinned.pull, pinned.stage, new_head=head, merges_base=True, old_head=old_head
+                    item,
+                    request.at,
+                    requested.pull,
+                    requested.stage,
+                    new_head=head,
+                    merges_base=True,
+                    old_head=old_head,
                 )
-                yield step, pinned.base
+                yield step, requested.base

@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId
 from bot.orchestrator.say.audience import Audience
-from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeRequest, MergeStage, PinnedPull
+from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeRequest, MergeStage, RequestedPull
 
 
 class Halt(Record):
@@ -59,7 +59,7 @@ class MergeCandidate(Record):
     """One pull request of a request to merge, with all that is needed to judge it."""
 
     request: MergeRequest
-    pinned: PinnedPull
+    requested: RequestedPull
     audience: Audience
     """An audience that may see everything."""
     now: Instant
@@ -70,9 +70,9 @@ class MergeCandidate(Record):
 
     def list_waiting_ahead(self) -> list[IssueId]:
         """List the pull requests before this one in the request that still wait to merge into no side branch."""
-        ahead = self.request.pulls[: self.request.pulls.index(self.pinned)]
+        ahead = self.request.pulls[: self.request.pulls.index(self.requested)]
         return _select_finishing_pulls(ahead, MergeStage.WAITING)
 
 
-def _select_finishing_pulls(pulls: Iterable[PinnedPull], stage: MergeStage) -> list[IssueId]:
-    return [pinned.pull for pinned in pulls if pinned.stage is stage and not pinned.is_for_side_branch]
+def _select_finishing_pulls(pulls: Iterable[RequestedPull], stage: MergeStage) -> list[IssueId]:
+    return [requested.pull for requested in pulls if requested.stage is stage and not requested.is_for_side_branch]

@@ -7,7 +7,7 @@ from bot.basics.vocabulary import IssueId, ItemState
 from bot.features.pulls.merging.request.pin_choice import list_unforced_waits
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.joint_runs import has_state
-from bot.state.feature_tables.merges import MERGE_REQUESTS, PinnedPull
+from bot.state.feature_tables.merges import MERGE_REQUESTS, RequestedPull
 from bot.state.model import State
 from bot.state.views import get_issue_ref
 
@@ -22,9 +22,9 @@ class Waivers(Record):
     without_ci: bool = False
 
 
-def waive_checks(pulls: Iterable[PinnedPull], waived: Collection[IssueId]) -> tuple[PinnedPull, ...]:
+def waive_checks(pulls: Iterable[RequestedPull], waived: Collection[IssueId]) -> tuple[RequestedPull, ...]:
     """Return ``pulls``, of which those in ``waived`` are to be merged despite their checks."""
-    return tuple(replace(pinned, despite_checks=pinned.pull in waived) for pinned in pulls)
+    return tuple(replace(requested, despite_checks=requested.pull in waived) for requested in pulls)
 
 
 def list_stray_waivers(waived: Iterable[IssueId], pulls: Collection[IssueId], state: State) -> tuple[IssueId, ...]:
@@ -36,7 +36,7 @@ def _list_requested_items(pull: IssueId, audience: Audience) -> list[IssueId]:
     return [
         asked
         for asked, request in MERGE_REQUESTS.of(audience.state).items()
-        if audience.can_see_item(asked) and any(pinned.pull == pull for pinned in request.pulls)
+        if audience.can_see_item(asked) and any(requested.pull == pull for requested in request.pulls)
     ]
 
 

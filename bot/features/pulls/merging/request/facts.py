@@ -6,7 +6,14 @@ from bot.features.pulls.merging.request.landing_facts import store_landing
 from bot.record.detail import FeatureDetail
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeNote, MergeRequest, MergeStage, PinnedPull, StopRecheck
+from bot.state.feature_tables.merges import (
+    MERGE_REQUESTS,
+    MergeNote,
+    MergeRequest,
+    MergeStage,
+    RequestedPull,
+    StopRecheck,
+)
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 
@@ -140,18 +147,18 @@ class MergeReported(Fact):
     item: IssueId
 
 
-def find_pinned_pull(item: IssueId, requested_at: Instant, pull: IssueId, state: State) -> PinnedPull | None:
+def find_requested_pull(item: IssueId, requested_at: Instant, pull: IssueId, state: State) -> RequestedPull | None:
     """Find ``pull`` in the request for ``item`` that was made at ``requested_at``, unless another has replaced it."""
     request = MERGE_REQUESTS.of(state).get(item)
     if request is None or request.at != requested_at:
         return None
-    return next((pinned for pinned in request.pulls if pinned.pull == pull), None)
+    return next((requested for requested in request.pulls if requested.pull == pull), None)
 
 
-def store_pinned_pull(branch: State, item: IssueId, changed: PinnedPull, index: Index) -> None:
+def store_requested_pull(branch: State, item: IssueId, changed: RequestedPull, index: Index) -> None:
     """Replace one pull request in the request for ``item``."""
     request = MERGE_REQUESTS.of(branch)[item]
-    pulls = tuple(changed if pinned.pull == changed.pull else pinned for pinned in request.pulls)
+    pulls = tuple(changed if requested.pull == changed.pull else requested for requested in request.pulls)
     MERGE_REQUESTS.put(branch, item, replace(request, pulls=pulls), index)
 
 
@@ -160,47 +167,47 @@ def _store_request(branch: State, fact: MergeRequested, index: Index, now: Insta
         if request.is_reported and request.at + RESULT_RETENTION < now:
             MERGE_REQUESTS.drop(branch, item, index)
     pulls = []
-    for pinned in fact.request.pulls:
+    for requested in fact.request.pulls:
         # The merge of a request that this one replaces may be on its way to GitHub.
-        earlier = _find_waiting_pull(fact.item, pinned.pull, branch)
-        pulls.append(replace(pinned, judged_base=earlier.judged_base) if earlier else pinned)
+        earlier = _find_waiting_pull(fact.item, requested.pull, branch)
+        pulls.append(replace(requested, judged_base=earlier.judged_base) if earlier else requested)
     MERGE_REQUESTS.put(branch, fact.item, replace(fact.request, pulls=tuple(pulls), entry=index), index)
 
 
-def _find_waiting_pull(item: IssueId, pull: IssueId, state: State) -> PinnedPull | None:
+def _find_waiting_pull(item: IssueId, pull: IssueId, state: State) -> RequestedPull | None:
     request = MERGE_REQUESTS.of(state).get(item)
     waiting = request.waiting_pulls if request else ()
-    return next((pinned for pinned in waiting if pinned.pull == pull), None)
+    return next((requested for requested in waiting if requested.pull == pull), None)
 
 
 def _store_stage(branch: State, fact: MergeEnded, index: Index, now: Instant) -> None:
-    if pinned := _find_waiting_pull(fact.item, fact.pull, branch):
-        ended = replace(pinned, stage=fact.stage, note=fact.note, merge_commit=fact.merge_commit)
-        store_pinned_pull(branch, fact.item, ended, index)
+    if requested := _find_waiting_pull(fact.item, fact.pull, branch):
+        ended = replace(requested, stage=fact.stage, note=fact.note, merge_commit=fact.merge_commit)
+        store_requested_pull(branch, fact.item, ended, index)
         store_landing(branch, fact.item, ended, index, now)
 
 
 def _store_wait(branch: State, fact: MergeWaitNoted, index: Index, now: Instant) -> None:
-    if pinned := _find_waiting_pull(fact.item, fact.pull, branch):
-        store_pinned_pull(branch, fact.item, replace(pinned, note=fact.note), index)
+    if requested := _find_waiting_pull(fact.item, fact.pull, branch):
+        store_requested_pull(branch, fact.item, replace(requested, note=fact.note), index)
     elif fact.recheck and (request := MERGE_REQUESTS.of(branch).get(fact.item)):
         for stopped in request.pulls:
             if stopped.pull == fact.pull and stopped.has_stopped:
-                store_pinned_pull(branch, fact.item, replace(stopped, recheck=fact.recheck), index)
+                store_requested_pull(branch, fact.item, replace(stopped, recheck=fact.recheck), index)
 
 
 def _store_judged_base(branch: State, fact: MergeCleared, index: Index, now: Instant) -> None:
-    if pinned := _find_waiting_pull(fact.item, fact.pull, branch):
-        store_pinned_pull(branch, fact.item, replace(pinned, judged_base=fact.base_commit), index)
+    if requested := _find_waiting_pull(fact.item, fact.pull, branch):
+        store_requested_pull(branch, fact.item, replace(requested, judged_base=fact.base_commit), index)
 
 
 def _store_head(branch: State, fact: MergeHeadMoved, index: Index, now: Instant) -> None:
-    if pinned := _find_waiting_pull(fact.item, fact.pull, branch):
+    if requested := _find_waiting_pull(fact.item, fact.pull, branch):
         # The checks of the new commit need time to appear. A draft is still to be marked as ready.
-        ready_at = now if pinned.ready_at else pinned.ready_at
-        pins = pinned.pins if fact.merges_base else ()
-        moved = replace(pinned, head=fact.head, pins=pins, ready_at=ready_at)
-        store_pinned_pull(branch, fact.item, moved, index)
+        ready_at = now if requested.ready_at else requested.ready_at
+        pins = requested.pins if fact.merges_base else ()
+        moved = replace(requested, head=fact.head, pins=pins, ready_at=ready_at)
+        store_requested_pull(branch, fact.item, moved, index)
 
 
 def _mark_request_reported(branch: State, fact: MergeReported, index: Index, now: Instant) -> None:

@@ -8,7 +8,7 @@ from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.state.feature_tables.landings import LANDINGS, OWN_MERGES, BranchObservation, Landing, OwnMerge
-from bot.state.feature_tables.merges import MERGE_REQUESTS, PinnedPull
+from bot.state.feature_tables.merges import MERGE_REQUESTS, RequestedPull
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 
@@ -36,24 +36,26 @@ def decide_landing(inbound: Inbound, situation: Situation) -> Decision:
     return EMPTY_DECISION
 
 
-def store_landing(branch: State, asked: IssueId, pinned: PinnedPull, index: Index, now: Instant) -> None:
-    """Record the merge and begin to watch the base, if ``pinned`` of the request for ``asked`` was just merged."""
-    if pinned.merge_commit:
+def store_landing(branch: State, asked: IssueId, requested: RequestedPull, index: Index, now: Instant) -> None:
+    """Record the merge and begin to watch the base, if ``requested`` of the request for ``asked`` was just merged."""
+    if requested.merge_commit:
         # A new version of the pull request would supersede decisions in the logs of earlier releases.
-        OWN_MERGES.put(branch, pinned.pull, OwnMerge(pinned.merge_commit, MERGE_REQUESTS.of(branch)[asked].by), None)
-    known = LANDINGS.of(branch).get(pinned.pull)
-    if not pinned.merge_commit or pinned.is_for_side_branch or (known and known.judged_base):
+        OWN_MERGES.put(
+            branch, requested.pull, OwnMerge(requested.merge_commit, MERGE_REQUESTS.of(branch)[asked].by), None
+        )
+    known = LANDINGS.of(branch).get(requested.pull)
+    if not requested.merge_commit or requested.is_for_side_branch or (known and known.judged_base):
         return
-    observation = BranchObservation(branch=pinned.base, commit=pinned.merge_commit)
+    observation = BranchObservation(branch=requested.base, commit=requested.merge_commit)
     landing = Landing(
-        now, index, observation, pinned.judged_base, without_ci=MERGE_REQUESTS.of(branch)[asked].without_ci
+        now, index, observation, requested.judged_base, without_ci=MERGE_REQUESTS.of(branch)[asked].without_ci
     )
     # A library that is named alone after its plan's request has stopped leaves that plan half merged too.
     for item, request in sorted(MERGE_REQUESTS.of(branch).items(), key=lambda row: row[1].entry):
-        others = tuple(other.pull for other in request.pulls if other.pull != pinned.pull)
+        others = tuple(other.pull for other in request.pulls if other.pull != requested.pull)
         if 0 < len(others) < len(request.pulls):
             landing = replace(landing, plan=item, others=others)
-    LANDINGS.put(branch, pinned.pull, landing, index)
+    LANDINGS.put(branch, requested.pull, landing, index)
 
 
 def _store_observation(branch: State, fact: LandingObserved, index: Index, now: Instant) -> None:

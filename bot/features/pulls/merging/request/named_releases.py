@@ -8,16 +8,16 @@ from bot.basics.record import replace
 from bot.basics.vocabulary import PinKind
 from bot.config.values import quote_for_error
 from bot.features.pulls.merging.request.arguments import NamedRelease
-from bot.state.feature_tables.merges import LibraryPin, PinnedPull
+from bot.state.feature_tables.merges import LibraryPin, RequestedPull
 from bot.state.model import State
 from bot.toolchains.tags import VERSION_PATTERN
 
 
 def apply_named_releases(
-    pulls: Sequence[PinnedPull], releases: Sequence[NamedRelease], state: State
-) -> tuple[PinnedPull, ...]:
+    pulls: Sequence[RequestedPull], releases: Sequence[NamedRelease], state: State
+) -> tuple[RequestedPull, ...]:
     """Return ``pulls`` with the named version in each pin that one of ``releases`` is for. Raises UserMistake."""
-    pins = [pin for pinned in pulls for pin in pinned.pins if pin.kind is PinKind.RELEASE]
+    pins = [pin for requested in pulls for pin in requested.pins if pin.kind is PinKind.RELEASE]
     named_pins: dict[LibraryPin, LibraryPin] = {}
     for release in releases:
         version = release.version.removeprefix("v")
@@ -29,7 +29,9 @@ def apply_named_releases(
             remedy = f"name one of {packages}" if packages else "leave out --release"
             raise UserMistake(f"no pull request here needs a release of {quote_for_error(release.library)}: {remedy}")
         named_pins |= {pin: replace(pin, release=version) for pin in matching}
-    return tuple(replace(pinned, pins=tuple(named_pins.get(pin, pin) for pin in pinned.pins)) for pinned in pulls)
+    return tuple(
+        replace(requested, pins=tuple(named_pins.get(pin, pin) for pin in requested.pins)) for requested in pulls
+    )
 
 
 def _list_names(pin: LibraryPin, state: State) -> list[str]:

@@ -8,23 +8,27 @@ from hashlib import sha256
 from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, PinKind, PinStage
 from bot.record.pins import PinFate, TriedPin
-from bot.state.feature_tables.merges import MergeStage, PinnedPull
+from bot.state.feature_tables.merges import MergeStage, RequestedPull
 from bot.state.feature_tables.pin_rehearsals import find_last_rehearsal
 from bot.state.feature_tables.pull_tests import PinObstacle, get_pull_tests
 from bot.state.model import State
 from bot.work.graph import find_reachable
 
 
-def plan_pins(pulls: Iterable[PinnedPull], state: State, *, wait_for_pins: bool = False) -> tuple[PinnedPull, ...]:
+def plan_pins(
+    pulls: Iterable[RequestedPull], state: State, *, wait_for_pins: bool = False
+) -> tuple[RequestedPull, ...]:
     """Return ``pulls``, each with its last rehearsal, and with whether it waits for the pins that need a person."""
     tried = {
-        pinned.pull: replace(pinned, rehearsal=find_last_rehearsal(pinned.pull, pinned.head, state)) for pinned in pulls
+        requested.pull: replace(requested, rehearsal=find_last_rehearsal(requested.pull, requested.head, state))
+        for requested in pulls
     }
-    old_pins_pass = {pull: do_old_pins_pass(pinned, state) for pull, pinned in tried.items()}
+    old_pins_pass = {pull: do_old_pins_pass(requested, state) for pull, requested in tried.items()}
     waiting = {
         pull
-        for pull, pinned in tried.items()
-        if pinned.pins and (wait_for_pins or old_pins_pass[pull] is False or any(pin.release for pin in pinned.pins))
+        for pull, requested in tried.items()
+        if requested.pins
+        and (wait_for_pins or old_pins_pass[pull] is False or any(pin.release for pin in requested.pins))
     }
 
     def list_tried_together(pull: IssueId) -> list[IssueId]:
@@ -33,27 +37,27 @@ def plan_pins(pulls: Iterable[PinnedPull], state: State, *, wait_for_pins: bool 
 
     # A rehearsal moves all pins, or keeps all that need a person. No mixture of the two was tested.
     waiting |= {other for pull in waiting for other in find_reachable(pull, list_tried_together)}
-    return tuple(replace(pinned, awaits_pins=pull in waiting) for pull, pinned in tried.items())
+    return tuple(replace(requested, awaits_pins=pull in waiting) for pull, requested in tried.items())
 
 
-def list_unforced_waits(pulls: Sequence[PinnedPull], state: State) -> set[IssueId]:
+def list_unforced_waits(pulls: Sequence[RequestedPull], state: State) -> set[IssueId]:
     """List those ``pulls`` of a request that wait for their pins, and would not in a new request without options."""
     bare = [
-        replace(pinned, pins=tuple(replace(pin, release="") for pin in pinned.pins))
-        for pinned in pulls
-        if pinned.stage is not MergeStage.MERGED
+        replace(requested, pins=tuple(replace(pin, release="") for pin in requested.pins))
+        for requested in pulls
+        if requested.stage is not MergeStage.MERGED
     ]
-    waiting = {pinned.pull for pinned in pulls if pinned.awaits_pins}
-    return waiting & {pinned.pull for pinned in plan_pins(bare, state) if not pinned.awaits_pins}
+    waiting = {requested.pull for requested in pulls if requested.awaits_pins}
+    return waiting & {requested.pull for requested in plan_pins(bare, state) if not requested.awaits_pins}
 
 
-def list_pin_fates(pinned: PinnedPull, state: State) -> list[TriedPin]:
+def list_pin_fates(requested: RequestedPull, state: State) -> list[TriedPin]:
     """List what becomes of each pin, as far as that is known. An indirect one counts only if a runner has found it."""
-    fates = [*pinned.rehearsal.pins] if pinned.rehearsal else []
+    fates = [*requested.rehearsal.pins] if requested.rehearsal else []
     tried = {pin.repo for pin in fates}
-    obstacle = find_obstacle_for_person(pinned, state)
+    obstacle = find_obstacle_for_person(requested, state)
     held = obstacle.libraries if obstacle else ()
-    for pin in pinned.pins:
+    for pin in requested.pins:
         if pin.repo not in tried and (pin.repo in held or not pin.is_indirect):
             fate = PinFate.RELEASE if pin.kind is PinKind.RELEASE else PinFate.MOVES
             fates.append(TriedPin(pin.repo, pin.package, fate))
@@ -61,31 +65,33 @@ def list_pin_fates(pinned: PinnedPull, state: State) -> list[TriedPin]:
     return [replace(pin, fate=held_fate) if pin.repo in held else pin for pin in fates]
 
 
-def may_keep_pins(pinned: PinnedPull, state: State) -> bool:
+def may_keep_pins(requested: RequestedPull, state: State) -> bool:
     """Return whether a pin is expected to need a person, and the request would not wait for it."""
-    has_failed = pinned.rehearsal is not None and pinned.rehearsal.has_failed
-    return not (pinned.awaits_pins or has_failed) and any(pin.needs_person for pin in list_pin_fates(pinned, state))
+    has_failed = requested.rehearsal is not None and requested.rehearsal.has_failed
+    return not (requested.awaits_pins or has_failed) and any(
+        pin.needs_person for pin in list_pin_fates(requested, state)
+    )
 
 
-def do_old_pins_pass(pinned: PinnedPull, state: State) -> bool | None:
+def do_old_pins_pass(requested: RequestedPull, state: State) -> bool | None:
     """Return whether the tests pass if the pins that need a person stay, or None if no such pin is known."""
-    if obstacle := find_obstacle_for_person(pinned, state):
+    if obstacle := find_obstacle_for_person(requested, state):
         return obstacle.do_old_pins_pass
-    return pinned.rehearsal.do_old_pins_pass if pinned.rehearsal else None
+    return requested.rehearsal.do_old_pins_pass if requested.rehearsal else None
 
 
-def find_obstacle_for_person(pinned: PinnedPull, state: State) -> PinObstacle | None:
+def find_obstacle_for_person(requested: RequestedPull, state: State) -> PinObstacle | None:
     """Return the release or the move by hand that the real move has lacked. That is newer than any rehearsal."""
-    obstacle = get_pull_tests(pinned.pull, state).obstacle
-    if obstacle is None or obstacle.head != pinned.head or not pinned.pins:
+    obstacle = get_pull_tests(requested.pull, state).obstacle
+    if obstacle is None or obstacle.head != requested.head or not requested.pins:
         return None
     is_unmovable = obstacle.stage is PinStage.FAULT and obstacle.command is None
     return obstacle if is_unmovable or obstacle.stage is PinStage.RELEASE else None
 
 
-def digest_side_effects(pinned: PinnedPull, state: State) -> str:
+def digest_side_effects(requested: RequestedPull, state: State) -> str:
     """Return a digest of what a person must have seen of the rehearsal. It is empty if the pins simply move."""
-    rehearsal = pinned.rehearsal
+    rehearsal = requested.rehearsal
     if rehearsal is None:
         return ""
     side_effects = (
@@ -93,6 +99,6 @@ def digest_side_effects(pinned: PinnedPull, state: State) -> str:
         rehearsal.changes,
         rehearsal.stale_files,
         rehearsal.needs_review,
-        do_old_pins_pass(pinned, state) is False,
+        do_old_pins_pass(requested, state) is False,
     )
     return sha256(repr(side_effects).encode()).hexdigest() if any(side_effects) else ""

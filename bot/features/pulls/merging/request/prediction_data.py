@@ -12,7 +12,7 @@ from bot.state.feature_tables.merges import (
     MergeNote,
     MergeStage,
     MethodSubstitute,
-    PinnedPull,
+    RequestedPull,
     UnawaitedChecks,
 )
 
@@ -60,10 +60,10 @@ class HaltedPull(Record):
         """Whether the halt is more than a wait for its turn, which the order shows."""
         return self.note is None or self.note.cause is not MergeCause.TURN or self.note.github_only is not None
 
-    def is_stage_of(self, pinned: PinnedPull) -> bool:
-        """Return whether a request has stopped or waits at ``pinned`` for just this reason."""
+    def is_stage_of(self, requested: RequestedPull) -> bool:
+        """Return whether a request has stopped or waits at ``requested`` for just this reason."""
         note = replace(self.note, is_tested_again=False) if self.note else None
-        return (self.pull, self.stage, note) == (pinned.pull, pinned.stage, pinned.note)
+        return (self.pull, self.stage, note) == (requested.pull, requested.stage, requested.note)
 
 
 class MergePrediction(Record):
@@ -82,13 +82,13 @@ class MergePrediction(Record):
     other_methods: tuple[tuple[IssueId, MethodSubstitute], ...] = ()
     """The listed pull requests that would not be merged with the policy's method."""
 
-    def add_announcements(self, pulls: Iterable[PinnedPull]) -> tuple[PinnedPull, ...]:
+    def add_announcements(self, pulls: Iterable[RequestedPull]) -> tuple[RequestedPull, ...]:
         """Return ``pulls`` with what a list says of their checks and their methods."""
         unawaited = dict(self.unawaited)
         other_methods = dict(self.other_methods)
         return tuple(
-            replace(pinned, unawaited=unawaited.get(pinned.pull), other_method=other_methods.get(pinned.pull))
-            for pinned in pulls
+            replace(requested, unawaited=unawaited.get(requested.pull), other_method=other_methods.get(requested.pull))
+            for requested in pulls
         )
 
     def will_stop(self, pull: IssueId) -> bool:

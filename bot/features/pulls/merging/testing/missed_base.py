@@ -4,12 +4,12 @@ from bot.record.snapshots import hash_branch_name
 from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.merge_tests import MissedBase
-from bot.state.feature_tables.merges import PinnedPull
+from bot.state.feature_tables.merges import RequestedPull
 from bot.state.feature_tables.uses import find_users, list_uses
 from bot.state.model import State
 
 
-def find_missed_base(dependency: PinnedPull, dependent: PinnedPull, state: State) -> MissedBase | None:
+def find_missed_base(dependency: RequestedPull, dependent: RequestedPull, state: State) -> MissedBase | None:
     """Return the base of the repository of ``dependency``, if ``dependent`` takes that, and it will lack the change."""
     repo = dependency.pull.repo
     base = find_configured_base(state, repo)

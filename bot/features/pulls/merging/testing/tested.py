@@ -35,7 +35,7 @@ from bot.state.feature_tables.merges import (
     MergeStage,
     MergeTestPlan,
     MergeTestRequest,
-    PinnedPull,
+    RequestedPull,
 )
 from bot.state.feature_tables.pin_rehearsals import has_rehearsed_other_branch
 from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_stage
@@ -52,25 +52,25 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
     ``base_commit`` is the newest commit of its base, if the caller has read that. A runner gets the request for the
     test once the wait is stored as the candidate's own note.
     """
-    pinned = candidate.pinned
+    requested = candidate.requested
     state = candidate.audience.state
-    plan = pinned.test_plan
-    if candidate.request.skips_tests(pinned):
+    plan = requested.test_plan
+    if candidate.request.skips_tests(requested):
         return None
-    failure = find_known_failure(pinned.pull, pinned.head, state, pinned.base_digest)
+    failure = find_known_failure(requested.pull, requested.head, state, requested.base_digest)
     known_stop = judge_outcome(failure) if failure else None
     if known_stop and not plan.profile:
         return known_stop  # No test will come that could pass.
     if not plan.job_owner:
         return None
     dependencies = _list_unmerged_dependencies(candidate)
-    missed_bases = {other.pull: find_missed_base(other, pinned, state) for other in dependencies}
+    missed_bases = {other.pull: find_missed_base(other, requested, state) for other in dependencies}
     unmerged = [other for other in dependencies if not missed_bases[other.pull]]
-    if must_test_later(pinned, unmerged, state):
+    if must_test_later(requested, unmerged, state):
         return None  # That code may run only once it is merged, so the test comes then.
-    if not unmerged and find_pin_stage(pinned.pull, pinned.head, state):
+    if not unmerged and find_pin_stage(requested.pull, requested.head, state):
         return None  # Its pins halt the merge, and may bring another head.
-    outlook = FilesAfterMerges(candidate, (*unmerged, pinned), send, base_commit)
+    outlook = FilesAfterMerges(candidate, (*unmerged, requested), send, base_commit)
     for test in _list_valid_tests(candidate):
         if failure and test.entry < max(failure.entry, candidate.request.entry):
             break  # Only a new test can answer a known failure.
@@ -84,17 +84,17 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
                 or known_stop
                 or _judge_gap(test.gap, plan.gap)
                 or _judge_doubts(test, plan)
-                or judge_new_rehearsal(test.rehearsal, pinned, unmerged)
+                or judge_new_rehearsal(test.rehearsal, requested, unmerged)
             )
     if not plan.profile and await _may_skip_file_check(candidate, outlook):
         return None
     test_request = MergeTestRequest(
-        heads=tuple((other.pull, other.head) for other in (*unmerged, pinned)),
-        after=find_last_test_entry(pinned.pull, state),
+        heads=tuple((other.pull, other.head) for other in (*unmerged, requested)),
+        after=find_last_test_entry(requested.pull, state),
         commits_before_plan=await fetch_commits_before_plan(candidate, send),
         missed_base=next(filter(None, missed_bases.values()), None),
     )
-    has_fault = has_fault_since(pinned.pull, candidate.request.entry, state)
+    has_fault = has_fault_since(requested.pull, candidate.request.entry, state)
     cause = MergeCause.TEST_FAULT if has_fault else MergeCause.TEST_DUE
     return Halt(MergeStage.WAITING, MergeNote(cause, (plan.job_owner,), test=test_request))
 
@@ -103,18 +103,18 @@ async def _may_excuse_harm_of_plan(test: MergeTest, candidate: MergeCandidate, s
     """Return whether the plan's libraries may have caused the old failures of ``test``. Only a merge's test tells."""
     if not test.has_old_failures or test.unrequested_at is None:
         return False
-    return any(repo != candidate.pinned.pull.repo for repo, _ in await fetch_commits_before_plan(candidate, send))
+    return any(repo != candidate.requested.pull.repo for repo, _ in await fetch_commits_before_plan(candidate, send))
 
 
 async def _may_skip_file_check(candidate: MergeCandidate, outlook: FilesAfterMerges) -> bool:
     """Return whether no runner is there to check the files, or one has checked these very files at its push."""
-    pinned = candidate.pinned
+    requested = candidate.requested
     state = candidate.audience.state
-    if find_fault_since(pinned.pull, candidate.request.entry, state):
+    if find_fault_since(requested.pull, candidate.request.entry, state):
         return True
-    if has_foreign_commits(pinned.pull, pinned.head, state):
+    if has_foreign_commits(requested.pull, requested.head, state):
         return False
-    own_files = MergedFiles(pinned.pull.repo, (pinned.head,))
+    own_files = MergedFiles(requested.pull.repo, (requested.head,))
     return await outlook.matches(MergeTest(MergeTestOutcome.NO_COMMAND, (own_files,)))
 
 
@@ -147,36 +147,36 @@ def _judge_gap(gap: MergeTestGap | None, announced: MergeTestGap | None) -> Halt
     return Halt(MergeStage.CHECKS_FAILED, MergeNote(MergeCause.TEST_FAULT, gap=replace(gap, commands=unnamed)))
 
 
-def _list_unmerged_dependencies(candidate: MergeCandidate) -> list[PinnedPull]:
+def _list_unmerged_dependencies(candidate: MergeCandidate) -> list[RequestedPull]:
     """List the waiting pull requests whose merges will change the candidate's base or siblings first, in order."""
-    pinned = candidate.pinned
+    requested = candidate.requested
     waiting = {other.pull: other for other in candidate.request.waiting_pulls}
 
     def list_direct_dependencies(pull: IssueId) -> tuple[IssueId, ...]:
-        dependent = replace(candidate, pinned=waiting[pull])
+        dependent = replace(candidate, requested=waiting[pull])
         return select_prerequisites(pull, dependent.list_waiting_ahead(), candidate.audience)
 
-    needed = set(find_reachable(pinned.pull, list_direct_dependencies))
+    needed = set(find_reachable(requested.pull, list_direct_dependencies))
     return [
         other
         for other in waiting.values()
         if other.pull in needed
-        if other.pull.repo != pinned.pull.repo or other.base == pinned.base
+        if other.pull.repo != requested.pull.repo or other.base == requested.base
     ]
 
 
 def _list_valid_tests(candidate: MergeCandidate) -> Iterator[MergeTest]:
     """Yield the tests that count if nothing has moved since, newest first."""
-    pinned = candidate.pinned
+    requested = candidate.requested
     state = candidate.audience.state
-    for test in reversed(list_finished_tests(pinned.pull, state)):
-        if test.is_only_of_files and pinned.test_plan.profile:
+    for test in reversed(list_finished_tests(requested.pull, state)):
+        if test.is_only_of_files and requested.test_plan.profile:
             continue
         if test.entry > candidate.request.entry or _is_lasting_pass(test, candidate):
             yield test
-    result = find_commit_result(pinned.pull, pinned.head, state)
+    result = find_commit_result(requested.pull, requested.head, state)
     if result and not result.only_in_workspace:
-        own_files = MergedFiles(pinned.pull.repo, (result.base, result.commit))
+        own_files = MergedFiles(requested.pull.repo, (result.base, result.commit))
         siblings = (MergedFiles(repo, (commit,)) for repo, commit in result.siblings)
         test = MergeTest(
             outcome=MergeTestOutcome.PASSED,
@@ -192,7 +192,7 @@ def _list_valid_tests(candidate: MergeCandidate) -> Iterator[MergeTest]:
 
 def _is_lasting_pass(test: MergeTest, candidate: MergeCandidate) -> bool:
     """Return whether ``test`` counts for a request that it did not run for."""
-    plan = candidate.pinned.test_plan
+    plan = candidate.requested.test_plan
     if not (test.outcome is MergeTestOutcome.PASSED or test.is_only_of_files):
         return False
     # A list shows only the doubts of the newest test.
@@ -218,18 +218,20 @@ class FilesAfterMerges:
     def __init__(
         self,
         candidate: MergeCandidate,
-        pulls: Sequence[PinnedPull],
+        pulls: Sequence[RequestedPull],
         send: Send,
         base_commit: str,
         *,
         is_sibling: bool = False,
     ) -> None:
-        self._pinned = candidate.pinned
+        self._requested = candidate.requested
         self._pulls = pulls
         self._state = candidate.audience.state
         self._send = send
-        repo = candidate.pinned.pull.repo
-        has_lost_base = self._pinned.is_for_other_base and find_configured_base(self._state, repo) != self._pinned.base
+        repo = candidate.requested.pull.repo
+        has_lost_base = (
+            self._requested.is_for_other_base and find_configured_base(self._state, repo) != self._requested.base
+        )
         self._own_repo = None if is_sibling and has_lost_base else repo
         self._tips = {repo: base_commit} if base_commit and self._own_repo else {}
 
@@ -242,7 +244,7 @@ class FilesAfterMerges:
         return True
 
     async def _has_files(self, tested: MergedFiles, remote: RemoteRepository) -> bool:
-        heads = (pinned.head for pinned in self._pulls if pinned.pull.repo == tested.repo)
+        heads = (requested.head for requested in self._pulls if requested.pull.repo == tested.repo)
         commits = (await self._fetch_tip(tested.repo, remote), *heads)
         if commits == tested.commits:
             return True
@@ -253,8 +255,8 @@ class FilesAfterMerges:
     def _choose_branch(self, repo: RepoId) -> str | None:
         """Return the branch from which a runner takes ``repo``, or ``None`` for its default branch."""
         if repo == self._own_repo:
-            return self._pinned.base
-        pulls = [pinned for pinned in self._pulls if pinned.pull.repo == repo]
+            return self._requested.base
+        pulls = [requested for requested in self._pulls if requested.pull.repo == repo]
         is_for_default_branch = bool(pulls) and not pulls[-1].base_digest
         return None if is_for_default_branch else find_configured_base(self._state, repo)
 

@@ -7,7 +7,7 @@ from bot.findings.stored import is_exempt_from_tests, list_pull_findings
 from bot.findings.wording import word_finding
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.merge_tests import MergeTestGap, NamedFailures, list_finished_tests
-from bot.state.feature_tables.merges import MergeStage, MergeTestPlan, PinnedPull
+from bot.state.feature_tables.merges import MergeStage, MergeTestPlan, RequestedPull
 from bot.state.model import State
 from bot.text.escape import quote_as_code
 from bot.text.templates import Markdown, MessageTemplates
@@ -43,9 +43,9 @@ def announce_gap(gap: MergeTestGap | None, audience: Audience, language: Languag
     return _TEXTS[language].gap_announced(gap=describe_gap(gap, audience, language)) if gap else Markdown("")
 
 
-def announce_update(pinned: PinnedPull, language: Language) -> Markdown:
+def announce_update(requested: RequestedPull, language: Language) -> Markdown:
     """Return the sentence that announces a merge of the base into the branch, if the request covers one."""
-    return _TEXTS[language].update_announced() if pinned.may_update else Markdown("")
+    return _TEXTS[language].update_announced() if requested.may_update else Markdown("")
 
 
 def describe_gap(gap: MergeTestGap, audience: Audience, language: Language) -> Markdown:
@@ -82,16 +82,16 @@ def explain_doubts(pull: IssueId, head: str, audience: Audience, language: Langu
     return _TEXTS[language].doubts_unannounced(doubts=Markdown(" ").join(sentences))
 
 
-def find_merged_gap(pinned: PinnedPull, state: State) -> MergeTestGap | None:
+def find_merged_gap(requested: RequestedPull, state: State) -> MergeTestGap | None:
     """Return what the test of a merged pull request has not compared."""
-    tests = list_finished_tests(pinned.pull, state)
-    if pinned.stage is not MergeStage.MERGED or not tests:
+    tests = list_finished_tests(requested.pull, state)
+    if requested.stage is not MergeStage.MERGED or not tests:
         return None
-    is_current = tests[-1].files[0].commits[0] == pinned.judged_base
+    is_current = tests[-1].files[0].commits[0] == requested.judged_base
     return tests[-1].gap if is_current else None
 
 
-def explain_merged_gap(pinned: PinnedPull, audience: Audience, language: Language) -> Markdown | None:
+def explain_merged_gap(requested: RequestedPull, audience: Audience, language: Language) -> Markdown | None:
     """Say what the test of a merged pull request has not compared, in the words after its name."""
-    gap = find_merged_gap(pinned, audience.state)
+    gap = find_merged_gap(requested, audience.state)
     return _TEXTS[language].merged_with_gap(gap=describe_gap(gap, audience, language)) if gap else None

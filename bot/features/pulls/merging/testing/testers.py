@@ -26,7 +26,7 @@ from bot.state.feature_tables.merges import (
     MergeStage,
     MergeTestPlan,
     MergeTestRequest,
-    PinnedPull,
+    RequestedPull,
     UntestedReason,
     find_merge_request,
 )
@@ -155,34 +155,34 @@ def find_last_gap(pull: IssueId, head: str, state: State) -> MergeTestGap | None
     return MergeTestGap(result.unchecked_commands) if result and result.unchecked_commands else None
 
 
-def mark_late_tests(pulls: Sequence[PinnedPull], state: State) -> Iterator[PinnedPull]:
+def mark_late_tests(pulls: Sequence[RequestedPull], state: State) -> Iterator[RequestedPull]:
     """Yield ``pulls``, with a mark on those that can be tested only after their dependencies are merged."""
-    for pinned in pulls:
-        dependencies = [other for other in pulls if pinned.pull in other.dependents]
-        comes_late = bool(pinned.test_plan.profile) and _is_code_refused(pinned, dependencies, state)
-        yield replace(pinned, test_plan=replace(pinned.test_plan, comes_late=comes_late))
+    for requested in pulls:
+        dependencies = [other for other in pulls if requested.pull in other.dependents]
+        comes_late = bool(requested.test_plan.profile) and _is_code_refused(requested, dependencies, state)
+        yield replace(requested, test_plan=replace(requested.test_plan, comes_late=comes_late))
 
 
-def must_test_later(pinned: PinnedPull, unmerged: Sequence[PinnedPull], state: State) -> bool:
-    """Return whether the test of ``pinned`` comes only after the merge of one of its ``unmerged`` dependencies."""
-    if pinned.test_plan.comes_late:
-        return _is_code_refused(pinned, unmerged, state)
+def must_test_later(requested: RequestedPull, unmerged: Sequence[RequestedPull], state: State) -> bool:
+    """Return whether the test of ``requested`` comes only after the merge of one of its ``unmerged`` dependencies."""
+    if requested.test_plan.comes_late:
+        return _is_code_refused(requested, unmerged, state)
     # The list has announced an early test. If that needs a wrapper now, its job waits for one.
     return _has_untrusted_code(unmerged)
 
 
-def _has_untrusted_code(pulls: Sequence[PinnedPull]) -> bool:
-    return any(pinned.test_plan.untested is UntestedReason.UNTRUSTED for pinned in pulls)
+def _has_untrusted_code(pulls: Sequence[RequestedPull]) -> bool:
+    return any(requested.test_plan.untested is UntestedReason.UNTRUSTED for requested in pulls)
 
 
-def _is_code_refused(pinned: PinnedPull, dependencies: Sequence[PinnedPull], state: State) -> bool:
-    """Return whether the tester of ``pinned``, as it was last seen, would be refused the code of ``dependencies``."""
+def _is_code_refused(requested: RequestedPull, dependencies: Sequence[RequestedPull], state: State) -> bool:
+    """Return whether the tester of ``requested``, as last seen, would be refused the code of ``dependencies``."""
     if not dependencies or _has_untrusted_code(dependencies):
         return bool(dependencies)
-    profile = pinned.test_plan.profile
+    profile = requested.test_plan.profile
     pulls = [other.pull for other in dependencies]
-    job = describe_test_job(pinned.pull, profile, state, pulls)
-    last_seen = find_code_origin(profile, [pinned.pull, *pulls], state)
+    job = describe_test_job(requested.pull, profile, state, pulls)
+    last_seen = find_code_origin(profile, [requested.pull, *pulls], state)
     taker = replace(
         _imagine_taker(profile, is_remote=last_seen.is_remote),
         works=job.repos,
@@ -195,21 +195,21 @@ def _is_code_refused(pinned: PinnedPull, dependencies: Sequence[PinnedPull], sta
 def preview_merge_test(pull: IssueId, head: str, state: State) -> MergeTestPlan:
     """Return the plan of the request that waits to merge ``pull``, or else the one that a new request would get."""
     match find_merge_request(pull, state):
-        case request, pinned if pinned.stage is MergeStage.WAITING:
-            return MergeTestPlan() if request.skips_tests(pinned) else pinned.test_plan
+        case request, requested if requested.stage is MergeStage.WAITING:
+            return MergeTestPlan() if request.skips_tests(requested) else requested.test_plan
         case _:
             is_trusted = is_open_same_repo_pull(pull, state) and not is_by_outsider(pull, state)
             return plan_merge_test(pull, head, state, is_trusted=is_trusted)
 
 
-def map_due_tests(state: State) -> dict[IssueId, tuple[MergeRequest, PinnedPull, MergeTestRequest]]:
+def map_due_tests(state: State) -> dict[IssueId, tuple[MergeRequest, RequestedPull, MergeTestRequest]]:
     """Map the pull requests whose merges wait for a test to their requests."""
     return {
-        pinned.pull: (request, pinned, test_request)
+        requested.pull: (request, requested, test_request)
         for _, request in sorted(MERGE_REQUESTS.of(state).items())
-        for pinned in request.waiting_pulls
-        if pinned.note
-        and (test_request := pinned.note.test)
-        and test_request.after == find_last_test_entry(pinned.pull, state)
-        if pinned.pull in state.items
+        for requested in request.waiting_pulls
+        if requested.note
+        and (test_request := requested.note.test)
+        and test_request.after == find_last_test_entry(requested.pull, state)
+        if requested.pull in state.items
     }

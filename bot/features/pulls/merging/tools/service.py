@@ -88,7 +88,7 @@ from bot.record.plain import to_plain
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.job_waits import is_waiting_only_for_runner
 from bot.state.feature_tables.landings import LANDINGS, has_unread_landing, is_held_by_library_branch
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, PinnedPull, drop_outdated_stop
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, RequestedPull, drop_outdated_stop
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
 from bot.state.views import get_issue_ref
@@ -216,13 +216,13 @@ def describe_merge(
         if conflict := conflicts.get(row.pull):
             note = TEXTS[language].two_waits(first=note, second=explain_halt(conflict, item, audience, language))
         stage = UNREADABLE_STAGE if row.unreadable else ""
-        left_out.append(_make_row(PinnedPull(row.pull, "", ""), audience, stage, note))
+        left_out.append(_make_row(RequestedPull(row.pull, "", ""), audience, stage, note))
     halts = {
         halted.pull: explain_halt(halted, item, audience, language)
         for halted in (prediction.halted if prediction else ())
         if halted.is_notable
     }
-    pulls = listing.pin_pulls(state, registrations, releases=releases, wait_for_pins=wait_for_pins)
+    pulls = listing.build_requested_pulls(state, registrations, releases=releases, wait_for_pins=wait_for_pins)
     pulls = add_outside_users(pulls, state, audience.can_name_repo, registrations)
     if prediction:
         pulls = prediction.add_announcements(pulls)
@@ -234,23 +234,25 @@ def describe_merge(
     warnings = word_warnings(findings, audience, language, readable)
     to_merge = [
         replace(
-            _make_row(pinned, audience, note=halts.get(pinned.pull, "")),
-            tests_users=any(user.tester for user in pinned.outside_users),
-            checks_files=bool(pinned.test_plan.file_checker),
-            will_stop=prediction is not None and prediction.will_stop(pinned.pull),
-            is_tested_again=prediction is not None and prediction.will_test_again(pinned.pull),
-            pins=str(announce_pins(pinned, reader, despite_checks=despite_checks)),
-            pin_findings=list_pin_side_effects(pinned, reader),
-            may_keep_pins=may_keep_pins(pinned, state),
-            unawaited_checks=str(announce_unawaited_checks(pinned, language)),
-            method=str(announce_method(pinned, language)),
-            trial=digest_side_effects(pinned, state),
-            branch_update=str(announce_update(pinned, language)),
+            _make_row(requested_pull, audience, note=halts.get(requested_pull.pull, "")),
+            tests_users=any(user.tester for user in requested_pull.outside_users),
+            checks_files=bool(requested_pull.test_plan.file_checker),
+            will_stop=prediction is not None and prediction.will_stop(requested_pull.pull),
+            is_tested_again=prediction is not None and prediction.will_test_again(requested_pull.pull),
+            pins=str(announce_pins(requested_pull, reader, despite_checks=despite_checks)),
+            pin_findings=list_pin_side_effects(requested_pull, reader),
+            may_keep_pins=may_keep_pins(requested_pull, state),
+            unawaited_checks=str(announce_unawaited_checks(requested_pull, language)),
+            method=str(announce_method(requested_pull, language)),
+            trial=digest_side_effects(requested_pull, state),
+            branch_update=str(announce_update(requested_pull, language)),
             test=""
-            if pinned.despite_checks
-            else str(announce_test(pinned.pull, pinned.head, pinned.test_plan, audience, language)),
+            if requested_pull.despite_checks
+            else str(
+                announce_test(requested_pull.pull, requested_pull.head, requested_pull.test_plan, audience, language)
+            ),
         )
-        for pinned in waive_checks(pulls, waived)
+        for requested_pull in waive_checks(pulls, waived)
     ]
     return MergeList(
         item=str(get_issue_ref(state, item)),
@@ -275,13 +277,13 @@ def _describe_request(request: MergeRequest, reader: PinReader, command: str) ->
     language = reader.language
     state = audience.state
     rows = []
-    for pinned in request.pulls:
-        if not audience.can_see_item(pinned.pull):
+    for requested in request.pulls:
+        if not audience.can_see_item(requested.pull):
             continue
-        current = drop_outdated_stop(pinned, request, state)
+        current = drop_outdated_stop(requested, request, state)
         note = _explain_stage(current, audience, language, command)
         row = replace(
-            _make_row(pinned, audience, pinned.stage.value),
+            _make_row(requested, audience, requested.stage.value),
             note=f"{note} {name_unshown_side_effects(current, reader)}".rstrip(),
             short_note=_shorten_note(current, state, language),
             steps=list_merge_steps(current, request, audience, language),
@@ -290,11 +292,11 @@ def _describe_request(request: MergeRequest, reader: PinReader, command: str) ->
     return tuple(rows)
 
 
-def _shorten_note(pinned: PinnedPull, state: State, language: Language) -> str:
+def _shorten_note(requested: RequestedPull, state: State, language: Language) -> str:
     """Return the bare words of a merge whose test has had just the gap that its list announced, or else nothing."""
-    gap = find_merged_gap(pinned, state)
-    announced = pinned.test_plan.gap
-    is_harmful = pinned.pull in LANDINGS.of(state) and LANDINGS.of(state)[pinned.pull].is_harmful
+    gap = find_merged_gap(requested, state)
+    announced = requested.test_plan.gap
+    is_harmful = requested.pull in LANDINGS.of(state) and LANDINGS.of(state)[requested.pull].is_harmful
     if gap is None or announced is None or is_harmful or set(gap.keys) != set(announced.keys):
         return ""
     return str(TEXTS[language].stage(stage=MergeStage.MERGED.value))
@@ -326,16 +328,18 @@ async def request_merge(
     if names := ", ".join(shown.item for shown in arguments.pulls if shown.item in failing):
         raise Outage(f"GitHub has begun to fail for {names}. Ask again to merge the others")
     registrations = (*_list_promised_tests(arguments.pulls), *arguments.offers)
-    listed = listing.pin_pulls(state, registrations, releases=arguments.releases, wait_for_pins=arguments.wait_for_pins)
+    listed = listing.build_requested_pulls(
+        state, registrations, releases=arguments.releases, wait_for_pins=arguments.wait_for_pins
+    )
     # A pull request that has come since the list is not merged, so its repository stays outside.
-    asked = [pinned for pinned in listed if _identify_pull(pinned, state) in arguments.pulls]
+    asked = [requested for requested in listed if _identify_pull(requested, state) in arguments.pulls]
     pulls = add_outside_users(asked, state, audience.can_name_repo, arguments.offers)
-    current = {_identify_pull(pinned, state): pinned for pinned in pulls}
+    current = {_identify_pull(requested, state): requested for requested in pulls}
     if changed := [shown.item for shown in arguments.pulls if not _is_as_shown(current.get(shown), shown, audience)]:
         raise ListOutdated(changed)
     if not pulls:
         raise UserMistake(NOTHING_TO_MERGE_MESSAGE)
-    if not await may_merge(requester, [pinned.pull for pinned in pulls], state, send):
+    if not await may_merge(requester, [requested.pull for requested in pulls], state, send):
         raise UserMistake(NO_RIGHT_MESSAGE)
     _refuse_stray_waivers(waived, listing, audience)
     pulls = waive_checks(pulls, waived)
@@ -349,26 +353,26 @@ async def request_merge(
     await calls.submit_and_await_decision(call)
 
 
-def _identify_pull(pinned: PinnedPull, state: State) -> ShownPull:
-    return ShownPull(str(get_issue_ref(state, pinned.pull)), pinned.head, pinned.base)
+def _identify_pull(requested: RequestedPull, state: State) -> ShownPull:
+    return ShownPull(str(get_issue_ref(state, requested.pull)), requested.head, requested.base)
 
 
-def _is_as_shown(pinned: PinnedPull | None, shown: ShownPull, audience: Audience) -> bool:
+def _is_as_shown(requested: RequestedPull | None, shown: ShownPull, audience: Audience) -> bool:
     """Return whether the pull request is still listed, and no test has found anything that its row did not name."""
-    if pinned is None:
+    if requested is None:
         return False
-    if shown.trial is not None and digest_side_effects(pinned, audience.state) not in ("", shown.trial):
+    if shown.trial is not None and digest_side_effects(requested, audience.state) not in ("", shown.trial):
         return False
-    return shown.gap is None or _list_gap_keys(pinned, audience) <= {*shown.gap.split()}
+    return shown.gap is None or _list_gap_keys(requested, audience) <= {*shown.gap.split()}
 
 
-def _list_gap_keys(pinned: PinnedPull, audience: Audience) -> set[str]:
-    """Return a key for each thing that the merge of ``pinned`` leaves unchecked, or goes ahead despite."""
-    own_keys = pinned.test_plan.gap.keys if pinned.test_plan.gap else ()
+def _list_gap_keys(requested: RequestedPull, audience: Audience) -> set[str]:
+    """Return a key for each thing that the merge of ``requested`` leaves unchecked, or goes ahead despite."""
+    own_keys = requested.test_plan.gap.keys if requested.test_plan.gap else ()
     # A list from before ecos had read the changed files has announced the tests of these users.
-    spared_keys = ("followers-spared",) if pinned.spares_followers else ()
-    return list_problem_keys(pinned.outside_users, audience.can_name_repo).union(
-        own_keys, spared_keys, pinned.test_plan.doubts
+    spared_keys = ("followers-spared",) if requested.spares_followers else ()
+    return list_problem_keys(requested.outside_users, audience.can_name_repo).union(
+        own_keys, spared_keys, requested.test_plan.doubts
     )
 
 
@@ -424,37 +428,37 @@ def make_audience(caller: Caller) -> Audience:
     return Audience(caller.state, ports.history.get_text, ports.pages, None, ports.now())
 
 
-def _make_row(pinned: PinnedPull, audience: Audience, stage: str = "", note: str = "") -> MergeListRow:
-    repository = audience.state.repositories[pinned.pull.repo].snapshot.name
-    ref = IssueRef(repository, pinned.pull.number)
-    title = audience.get_title_text(pinned.pull) or ""
-    section = "pull" if is_pull(pinned.pull, audience) else "issues"
+def _make_row(requested: RequestedPull, audience: Audience, stage: str = "", note: str = "") -> MergeListRow:
+    repository = audience.state.repositories[requested.pull.repo].snapshot.name
+    ref = IssueRef(repository, requested.pull.number)
+    title = audience.get_title_text(requested.pull) or ""
+    section = "pull" if is_pull(requested.pull, audience) else "issues"
     url = f"{audience.pages}/{ref.repo}/{section}/{ref.number}"
     return MergeListRow(
         item=str(ref),
         title=title,
         url=url,
-        head=pinned.head,
-        base=pinned.base,
+        head=requested.head,
+        base=requested.base,
         stage=stage,
         note=str(note),
-        tester=pinned.test_plan.profile,
-        gap=" ".join(sorted(_list_gap_keys(pinned, audience))),
-        despite_checks=pinned.despite_checks,
+        tester=requested.test_plan.profile,
+        gap=" ".join(sorted(_list_gap_keys(requested, audience))),
+        despite_checks=requested.despite_checks,
     )
 
 
 def _make_warning_row(warning: WordedWarning, audience: Audience) -> MergeListRow:
-    row = _make_row(PinnedPull(warning.item, "", ""), audience, note=warning.words)
+    row = _make_row(RequestedPull(warning.item, "", ""), audience, note=warning.words)
     quotes = (remark.quote for remark in warning.details if warning.anchor)
     return replace(row, kind=warning.kind.value, details=warning.details, quote=next(quotes, ""))
 
 
-def _explain_stage(pinned: PinnedPull, audience: Audience, language: Language, command: str) -> str:
+def _explain_stage(requested: RequestedPull, audience: Audience, language: Language, command: str) -> str:
     """Describe the stage of a pull request, or ask the reader to rerun its CI if only a person can do that."""
     state = audience.state
-    if pinned.stage is MergeStage.WAITING and not is_held_by_library_branch(pinned.pull, state):
-        rerun = find_rerun_by_hand(pinned.pull, state)
+    if requested.stage is MergeStage.WAITING and not is_held_by_library_branch(requested.pull, state):
+        rerun = find_rerun_by_hand(requested.pull, state)
         if rerun and rerun.kind is FindingKind.RERUN_DUE:
             return word_warnings([rerun], audience, language)[0].words
-    return str(describe_stage(pinned, audience, language, command))
+    return str(describe_stage(requested, audience, language, command))

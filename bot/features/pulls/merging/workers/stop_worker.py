@@ -94,16 +94,18 @@ class StopWatcher(FeatureWorker):
             item, listing, audience, reads, requester=request.by, waivers=waivers, is_shown=False
         )
         rechecks = recheck_stops(request, prediction, state)
-        for pinned in request.pulls:
-            known = pinned.recheck or StopRecheck(pinned.stage, pinned.note)
-            if (recheck := rechecks.get(pinned.pull, known)) != known:
-                cause = f"stop:{pinned.pull.repo}/{pinned.pull.number}@{context.state.applied_index}"
-                await context.propose(Received(MergeWaitChanged(item, request.at, pinned.pull, None, recheck)), cause)
+        for requested in request.pulls:
+            known = requested.recheck or StopRecheck(requested.stage, requested.note)
+            if (recheck := rechecks.get(requested.pull, known)) != known:
+                cause = f"stop:{requested.pull.repo}/{requested.pull.number}@{context.state.applied_index}"
+                await context.propose(
+                    Received(MergeWaitChanged(item, request.at, requested.pull, None, recheck)), cause
+                )
                 await context.wait_for_decision(cause)
 
 
 def _collect_news(request: MergeRequest, state: State) -> object:
     """Collect what the state has that may end a stop. It lacks conflicts and rights, which only a poll shows."""
-    pulls = [pinned.pull for pinned in request.pulls]
+    pulls = [requested.pull for requested in request.pulls]
     tables = (state.head_commits, CI_RUNS.of(state), LANDINGS.of(state), PULL_TESTS.of(state), MERGE_TESTS.of(state))
     return request.entry, [table.get(pull) for table in tables for pull in pulls]

@@ -90,8 +90,8 @@ def _list_ends_of_grace(state: State, after: Instant) -> list[Instant]:
     ends: list[int] = []
     for request in MERGE_REQUESTS.of(state).values():
         if request.waiting_pulls:
-            ready_at = max(pinned.ready_at for pinned in request.pulls)
-            pushed_at = max(find_push_time(pinned, state) for pinned in request.waiting_pulls)
+            ready_at = max(requested.ready_at for requested in request.pulls)
+            pushed_at = max(find_push_time(requested, state) for requested in request.waiting_pulls)
             ends += (
                 ready_at + CHECKS_GRACE_PERIOD,
                 ready_at + MAX_WAIT_FOR_SKIPPED_CHECK,
@@ -133,7 +133,7 @@ async def _advance_request(item: IssueId, failures: FailureTracker, context: Wor
 
 def _is_other_merge_under_way(request: MergeRequest, state: State) -> bool:
     """Return whether ecos is merging in a repository of ``request``, which would outdate any judgement about it."""
-    repos = {pinned.pull.repo for pinned in request.pulls}
+    repos = {requested.pull.repo for requested in request.pulls}
     return any(action.item.repo in repos and not action.is_draft for action in list_pending_merges(state))
 
 
@@ -163,50 +163,50 @@ async def _judge_waiting_pulls(
         return
     audience = Audience(state, context.words, context.pages, None, context.now)
     unread = set() if is_over else _find_unread_repos(request, audience, context)
-    candidates = [MergeCandidate(request, pinned, audience, context.now) for pinned in request.waiting_pulls]
-    candidates.sort(key=lambda candidate: failures.is_failing(candidate.pinned.pull))
+    candidates = [MergeCandidate(request, requested, audience, context.now) for requested in request.waiting_pulls]
+    candidates.sort(key=lambda candidate: failures.is_failing(candidate.requested.pull))
     reads = SharedReads(context.send, context.scheduler.run_concurrently)
     await read_ahead_for_judging(_select_next_to_merge(candidates), reads)
     merge = collect_stored_facts(request, audience, context.now)
     reader = FactReader(merge, audience, reads)
     # Drafts come first, since their checks may start only when they are ready.
     for candidate in sorted(
-        candidates, key=lambda row: bool(row.pinned.ready_at) or failures.is_failing(row.pinned.pull)
+        candidates, key=lambda row: bool(row.requested.ready_at) or failures.is_failing(row.requested.pull)
     ):
-        pinned = candidate.pinned
-        culprit = find_culprit(pinned.pull, merge, unread)
+        requested = candidate.requested
+        culprit = find_culprit(requested.pull, merge, unread)
         next_move = None
         try:
-            next_move = None if culprit else await reader.fetch_next_move(pinned.pull)
+            next_move = None if culprit else await reader.fetch_next_move(requested.pull)
         except Outage as outage:  # It may concern only this pull request.
             _warn_of_outage(outage, context)
             failing = select_called_repos(reads.list_failed_calls(), state.repositories, state)
-            culprit = find_culprit(pinned.pull, merge, failing)
+            culprit = find_culprit(requested.pull, merge, failing)
         if culprit:
             next_move = await failures.judge_failure(candidate, culprit, reads)
         else:
-            failures.forget(pinned.pull)
+            failures.forget(requested.pull)
         if next_move is None:  # GitHub does not answer. An earlier note still holds, and may have a request for a test.
-            if pinned.note is None:
-                await _log_step(MergeWaitChanged(item, request.at, pinned.pull, WAIT_FOR_GITHUB.note), context)
+            if requested.note is None:
+                await _log_step(MergeWaitChanged(item, request.at, requested.pull, WAIT_FOR_GITHUB.note), context)
             continue
-        has_new_result = get_pull_tests(pinned.pull, context.state) != get_pull_tests(pinned.pull, state)
+        has_new_result = get_pull_tests(requested.pull, context.state) != get_pull_tests(requested.pull, state)
         if has_new_result and next_move == Halt(MergeStage.NEW_COMMIT):
             return  # GitHub may have shown a pin that the runner has reported meanwhile. That report brings a new look.
         if is_inherited and not isinstance(next_move, Merged):
             next_move = Halt(MergeStage.MOVED)
         if not (isinstance(next_move, Halt) and next_move.is_wait):
-            step = MergeStepDue(item, request.at, pinned.pull, MergeStage.WAITING)
+            step = MergeStepDue(item, request.at, requested.pull, MergeStage.WAITING)
             await _log_step(_add_next_move(step, next_move, context.now), context)
             return
-        if next_move.note != pinned.note:
-            await _log_step(MergeWaitChanged(item, request.at, pinned.pull, next_move.note), context)
+        if next_move.note != requested.note:
+            await _log_step(MergeWaitChanged(item, request.at, requested.pull, next_move.note), context)
 
 
 def _build_rate_limit_note(item: IssueId, request: MergeRequest, context: WorkerContext) -> MergeNote | None:
     """Return the note that says until when GitHub's rate limit pauses the polls that ``request`` needs, if it does."""
     repositories = context.state.repositories
-    repos = {item.repo, *(pinned.pull.repo for pinned in request.waiting_pulls)}
+    repos = {item.repo, *(requested.pull.repo for requested in request.waiting_pulls)}
     installations = {None, *(repositories[repo].installation for repo in repos if repo in repositories)}
     end = max(map(context.find_end_of_limit, installations))
     return MergeNote(MergeCause.BRANCH_UNREAD, (format_minute(end),)) if end > context.now else None
@@ -217,21 +217,21 @@ def _list_rate_limit_changes(
 ) -> list[MergeWaitChanged]:
     """List the steps that give the note ``limit`` to each pull request that waits only for a read, or take it away."""
     changes = []
-    for pinned in request.waiting_pulls:
-        note = pinned.note
+    for requested in request.waiting_pulls:
+        note = requested.note
         names_limit = note is not None and note.cause is MergeCause.BRANCH_UNREAD and bool(note.names)
-        awaits_pin = find_pin_stage(pinned.pull, pinned.head, state) is not None
+        awaits_pin = find_pin_stage(requested.pull, requested.head, state) is not None
         awaits_read = note.awaits_github or note.cause is MergeCause.CHECKS_RUNNING if note else not awaits_pin
         if note != limit and (names_limit or (limit and awaits_read)):
-            changes.append(MergeWaitChanged(item, request.at, pinned.pull, limit))
+            changes.append(MergeWaitChanged(item, request.at, requested.pull, limit))
     return changes
 
 
 def _find_unread_repos(request: MergeRequest, audience: Audience, context: WorkerContext) -> set[RepoId]:
     """Find the repositories of ``request`` that polling cannot read, or whose base branch GitHub does not show."""
-    repos = {pinned.pull.repo for pinned in request.pulls if is_landing_overdue(pinned.pull, audience)}
+    repos = {requested.pull.repo for requested in request.pulls if is_landing_overdue(requested.pull, audience)}
     if context.contact.is_polling_only:
-        repos |= {pinned.pull.repo for pinned in request.waiting_pulls} & context.contact.poll_failures.keys()
+        repos |= {requested.pull.repo for requested in request.waiting_pulls} & context.contact.poll_failures.keys()
     return repos
 
 
@@ -240,10 +240,10 @@ def _select_next_to_merge(candidates: list[MergeCandidate]) -> list[MergeCandida
     unheld = [
         candidate
         for candidate in candidates
-        if 0 < candidate.pinned.ready_at <= candidate.now - CHECKS_GRACE_PERIOD
-        if (note := candidate.pinned.note) is None or note.awaits_github or note.cause in _WAITS_FOR_OTHERS
+        if 0 < candidate.requested.ready_at <= candidate.now - CHECKS_GRACE_PERIOD
+        if (note := candidate.requested.note) is None or note.awaits_github or note.cause in _WAITS_FOR_OTHERS
     ]
-    return unheld[:1] + [other for other in unheld[1:] if other.pinned.pull in unheld[0].pinned.dependents]
+    return unheld[:1] + [other for other in unheld[1:] if other.requested.pull in unheld[0].requested.dependents]
 
 
 def _add_next_move(step: MergeStepDue, next_move: NextMove, now: Instant) -> MergeStepDue:
@@ -266,7 +266,7 @@ def _has_caught_up(item: IssueId, request: MergeRequest, context: WorkerContext)
     """Return whether ecos has read what was written while it was not running, such as a cancellation or a
     dependency. A repository whose poll fails holds only what needs it, unless it has the request's thread.
     """
-    repos = {pinned.pull.repo for pinned in request.waiting_pulls} - context.contact.poll_failures.keys()
+    repos = {requested.pull.repo for requested in request.waiting_pulls} - context.contact.poll_failures.keys()
     repos.add(item.repo)
     known_repos = [repo for repo in repos if repo in context.state.repositories]
     return not known_repos or context.has_polled_until(Instant(0), *known_repos)

@@ -34,7 +34,7 @@ from bot.features.pulls.merging.request.candidate import (
     ReadyToMerge,
     UpdateBranch,
 )
-from bot.features.pulls.merging.request.facts import MergeOutcome, find_pinned_pull, store_pinned_pull
+from bot.features.pulls.merging.request.facts import MergeOutcome, find_requested_pull, store_requested_pull
 from bot.features.pulls.merging.request.landing_facts import store_landing
 from bot.github.port import Call, Outcome
 from bot.github.reader import build_repository_path
@@ -94,13 +94,13 @@ def is_merge_under_way(requested_item: IssueId, state: State) -> bool:
 def _attach_candidate(task: WriteTask, action: MergePull, audience: Audience) -> WriteTask:
     """Return ``task`` with the pull request to judge, or unchanged if a newer request has replaced this one."""
     state = audience.state
-    pinned = find_pinned_pull(action.asked, action.at, action.item, state)
-    if pinned is None:
+    requested = find_requested_pull(action.asked, action.at, action.item, state)
+    if requested is None:
         return task
     request = MERGE_REQUESTS.of(state)[action.asked]
     now = audience.now or state.recorded_at
     unrestricted_audience = Audience(state, audience.words, audience.pages, None, now)
-    return replace(task, plan=MergeCandidate(request, pinned, unrestricted_audience, now))
+    return replace(task, plan=MergeCandidate(request, requested, unrestricted_audience, now))
 
 
 async def _perform_merge_step(task: WriteTask) -> WriteResult:
@@ -142,7 +142,7 @@ async def _perform_merge_step(task: WriteTask) -> WriteResult:
     if action.is_draft and next_move != MarkReady():
         # It is no draft any more, perhaps through an earlier try whose answer was lost.
         return WritePerformed(status=200, already=True)
-    expected = UpdateBranch() if action.is_behind else ReadyToMerge(candidate.pinned.judged_base)
+    expected = UpdateBranch() if action.is_behind else ReadyToMerge(candidate.requested.judged_base)
     if send_step is None or not (action.is_draft or next_move == expected):
         return NOTHING_SENT
     if _has_pause([action.judged_at, *response_times], MAX_PAUSE_BEFORE_WRITE):
@@ -157,19 +157,19 @@ async def _stop_if_failing_alone(task: WriteTask, candidate: MergeCandidate, rea
     """End a step that keeps failing while GitHub answers for others, since they all wait behind it."""
     assert isinstance(task.action, MergePull), "no other action is written here"
     has_lasted = task.tries.postponed > 1 and candidate.now - task.action.judged_at > MAX_PAUSE_BEFORE_WRITE
-    if not has_lasted or candidate.pinned.stage is not MergeStage.WAITING:
+    if not has_lasted or candidate.requested.stage is not MergeStage.WAITING:
         return None
     state = candidate.audience.state
     failing = select_called_repos(reads.list_failed_calls(), state.repositories, state)
     merge = collect_stored_facts(candidate.request, candidate.audience, candidate.now)
-    culprit = find_culprit(candidate.pinned.pull, merge, failing) or candidate.pinned.pull
+    culprit = find_culprit(candidate.requested.pull, merge, failing) or candidate.requested.pull
     stop = await judge_lasting_failure(candidate, culprit, reads)
     return finish_with(MergeOutcome(stop.stage, stop.note)) if stop else None
 
 
 async def _judge_again(candidate: MergeCandidate, reads: SharedReads) -> NextMove:
     """Repeat the watcher's judgement with new facts. Raises Outage."""
-    pull = candidate.pinned.pull
+    pull = candidate.requested.pull
     merge = collect_stored_facts(candidate.request, candidate.audience, candidate.now)
     merge = replace(merge, was_just_judged=True)
     if pull not in merge.pulls:  # It was cancelled, but an earlier try may have merged it.
@@ -188,7 +188,7 @@ async def _prepare_step(
 
     Return ``None`` if the pull request is gone, or has no method now. Raises Outage.
     """
-    pinned = candidate.pinned
+    requested = candidate.requested
     number = action.item.number
     remote_pull = await remote.fetch_pull(number)
     if remote_pull is None:
@@ -197,13 +197,13 @@ async def _prepare_step(
         return partial(send_mark_ready, node_id=remote_pull.node_id)
     if action.is_behind:
         path = f"{build_repository_path(remote.name)}/pulls/{number}/update-branch"
-        update = Call(remote.installation, "PUT", path, body={"expected_head_sha": pinned.head})
+        update = Call(remote.installation, "PUT", path, body={"expected_head_sha": requested.head})
         return partial(send_branch_update, call=update)
     method = await fetch_merge_method(action.item, remote, candidate.audience.state)
     if method is None:
         return None
     texts = _build_commit_texts(action.item, remote_pull, method, candidate.audience)
-    body = {"sha": pinned.head, "merge_method": method.value, **texts}
+    body = {"sha": requested.head, "merge_method": method.value, **texts}
     path = f"{build_repository_path(remote.name)}/pulls/{number}/merge"
     return partial(send_merge, call=Call(remote.installation, "PUT", path, body=body))
 
@@ -245,22 +245,22 @@ def _record_outcome(branch: State, pending: PendingAction, done: Done, index: In
     action = pending.action
     outcome = done.details.get(MergeOutcome)
     assert isinstance(action, MergePull), "the receipt is for no other action"
-    pinned = find_pinned_pull(action.asked, action.at, action.item, branch)
-    if pinned is None:
+    requested = find_requested_pull(action.asked, action.at, action.item, branch)
+    if requested is None:
         return
     if outcome is not None:  # Also after a cancellation, which may have come too late.
-        ended = replace(pinned, stage=outcome.stage, note=outcome.note, merge_commit=outcome.merge_commit)
-        store_pinned_pull(branch, action.asked, ended, index)
+        ended = replace(requested, stage=outcome.stage, note=outcome.note, merge_commit=outcome.merge_commit)
+        store_requested_pull(branch, action.asked, ended, index)
         store_landing(branch, action.asked, ended, index, now)
     elif (action.is_draft or action.is_behind) and done.status:  # Without one, nothing was sent.
-        store_pinned_pull(branch, action.asked, replace(pinned, ready_at=now), index)
+        store_requested_pull(branch, action.asked, replace(requested, ready_at=now), index)
 
 
 def _record_refusal(branch: State, action: MergePull, reason: str, index: Index) -> None:
-    pinned = find_pinned_pull(action.asked, action.at, action.item, branch)
-    if pinned is not None and pinned.stage is MergeStage.WAITING:
+    requested = find_requested_pull(action.asked, action.at, action.item, branch)
+    if requested is not None and requested.stage is MergeStage.WAITING:
         note = MergeNote(MergeCause.GITHUB_REFUSED, (reason,))
-        store_pinned_pull(branch, action.asked, replace(pinned, stage=MergeStage.REFUSED, note=note), index)
+        store_requested_pull(branch, action.asked, replace(requested, stage=MergeStage.REFUSED, note=note), index)
 
 
 def _describe_action(action: MergePull, log: LogFormatter) -> str:

@@ -16,7 +16,7 @@ from bot.features.agents.runs.plan_review.rules import (
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.state.feature_tables.accounts import ProfilePause, find_job_booking, get_profile_account
 from bot.state.feature_tables.bookings import Booking, Charge, JobBooking, Usage
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, PinnedPull
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, RequestedPull
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview
 from bot.state.feature_tables.plan_reviews import PlanReviewStage as Stage
 from tests.features.agents.runs.booking_harness import PROFILE, build_account_row
@@ -107,7 +107,7 @@ def test_review_is_booked_only_if_it_is_due_and_its_reviewer_may_work(rows, call
     ],
 )
 def test_no_review_begins_while_a_merge_is_requested(item, stages, begins):
-    pulls = tuple(PinnedPull(pull, "new", "main", stage) for pull, stage in stages.items())
+    pulls = tuple(RequestedPull(pull, "new", "main", stage) for pull, stage in stages.items())
 
     state = decide([(MERGE_REQUESTS, item, MergeRequest(DASHBOARD_OPERATOR, NOW, pulls))], START)
 

@@ -28,7 +28,7 @@ from bot.state.feature_tables.merges import (
     MergeRequest,
     MergeTestPlan,
     MergeTestRequest,
-    PinnedPull,
+    RequestedPull,
 )
 from bot.state.feature_tables.pull_tests import (
     PULL_TESTS,
@@ -54,11 +54,11 @@ PIN_LEASE = Lease("lease", build_job(), build_taker(PROFILE))
 REPORT = ReportMergeTest(PROFILE, "acme/api#9", REQUEST_ENTRY, "passed", ReportedFiles(API, ("base", "head"), "tree"))
 
 
-def request_merge(head="head", **pinned):
+def request_merge(head="head", **requested):
     return (
         MERGE_REQUESTS,
         PULL,
-        MergeRequest(ANNA, NOW, (PinnedPull(PULL, head, "main", **pinned),), entry=REQUEST_ENTRY),
+        MergeRequest(ANNA, NOW, (RequestedPull(PULL, head, "main", **requested),), entry=REQUEST_ENTRY),
     )
 
 

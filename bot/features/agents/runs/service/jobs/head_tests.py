@@ -26,7 +26,7 @@ from bot.runner_api.merge_tests import MergeTestJob
 from bot.state.feature_tables.branches import find_base
 from bot.state.feature_tables.consent import find_request_wait
 from bot.state.feature_tables.merge_tests import HEAD_TEST_REQUESTS, MergeTest, find_head_test_request
-from bot.state.feature_tables.merges import MergeTestRequest, PinnedPull
+from bot.state.feature_tables.merges import MergeTestRequest, RequestedPull
 from bot.state.feature_tables.pin_rehearsals import list_tried_heads
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.work.requests import list_test_requests
@@ -55,7 +55,7 @@ class HeadTestJobs(MergeTestJobs):
         plan = plan_merge_test(pull, test_request.head, state, is_trusted=True)
         merge_test_request = MergeTestRequest(list_tried_heads(pull, test_request.head, state), test_request.entry)
         job = build_test_job(
-            PinnedPull(pull, test_request.head, "", test_plan=plan), merge_test_request, test_request.entry, caller
+            RequestedPull(pull, test_request.head, "", test_plan=plan), merge_test_request, test_request.entry, caller
         )
         return replace(job, is_asked=test_request.is_asked)
 

@@ -36,7 +36,7 @@ from bot.state.feature_tables.merge_tests import (
     has_fault_since,
     list_tests_of_head,
 )
-from bot.state.feature_tables.merges import MergeTestRequest, PinnedPull
+from bot.state.feature_tables.merges import MergeTestRequest, RequestedPull
 from bot.state.feature_tables.pin_rehearsals import select_off_base_pulls
 from bot.state.feature_tables.pull_tests import get_pull_tests, list_stand_ins
 from bot.state.feature_tables.repairs import find_issue_for_repair
@@ -51,8 +51,8 @@ class MergeTestJobs(JobKind[types.ReportMergeTest]):
     def list_jobs(self, view: JobView) -> Iterator[Job]:
         state = view.state
         due_tests = map_due_tests(state)
-        for pull, (request, pinned, test_request) in due_tests.items():
-            plan = pinned.test_plan
+        for pull, (request, requested, test_request) in due_tests.items():
+            plan = requested.test_plan
             dependencies = [other for other, _ in test_request.heads[:-1]]
             job = describe_test_job(pull, plan.job_owner, state, dependencies)
             repository = str(state.repositories[pull.repo].snapshot.name)
@@ -64,18 +64,18 @@ class MergeTestJobs(JobKind[types.ReportMergeTest]):
                 # Without a runner, a merge goes on without the check of its files.
                 awaited_since=request.at if plan.profile else None,
             )
-        for request, pinned in list_moving_pulls(state, view.now):
-            profile = pinned.test_plan.job_owner
-            if profile and pinned.pull not in due_tests and not request.skips_tests(pinned):
-                yield replace(describe_test_job(pinned.pull, profile, state), readiness=Readiness.COMING)
+        for request, requested in list_moving_pulls(state, view.now):
+            profile = requested.test_plan.job_owner
+            if profile and requested.pull not in due_tests and not request.skips_tests(requested):
+                yield replace(describe_test_job(requested.pull, profile, state), readiness=Readiness.COMING)
 
     async def build_input(self, caller: Caller, lease: Lease) -> types.MergeTestJob | None:
         due = map_due_tests(caller.state).get(lease.item)
         if due is None:
             return None
-        request, pinned, test_request = due
+        request, requested, test_request = due
         number = max(request.entry, test_request.after)
-        return build_test_job(pinned, test_request, number, caller, script_task=_read_script_task(pinned, caller))
+        return build_test_job(requested, test_request, number, caller, script_task=_read_script_task(requested, caller))
 
     async def record_result(self, caller: Caller, lease: Lease, result: types.ReportMergeTest) -> bool:
         if result.files.repository_id != lease.item.repo:
@@ -93,35 +93,40 @@ class MergeTestJobs(JobKind[types.ReportMergeTest]):
     def mark_test(self, test: MergeTest, pull: IssueId, caller: Caller) -> MergeTest:
         """Return ``test`` with its base: that of the merge which waits for it, or else the one that ecos has read."""
         if due := map_due_tests(caller.state).get(pull):
-            _, pinned, test_request = due
+            _, requested, test_request = due
             missed = None if test.rehearsal else test_request.missed_base  # Only passed tests lead to a rehearsal.
             had_sibling = missed is not None and any(files.repo == missed.pull.repo for files in test.files)
-            return replace(test, base=pinned.base_digest, missed_base=missed if had_sibling else None)
+            return replace(test, base=requested.base_digest, missed_base=missed if had_sibling else None)
         return replace(test, base=find_base(pull, caller.state))
 
 
-def _read_script_task(pinned: PinnedPull, caller: Caller) -> str | None:
-    """Return the text of the issue whose script has made all of ``pinned``, or ``None`` if there is no such issue."""
+def _read_script_task(requested: RequestedPull, caller: Caller) -> str | None:
+    """Return the text of the issue whose script has made all of ``requested``, or ``None`` if there is none."""
     state = caller.state
-    pull = pinned.pull
+    pull = requested.pull
     issue = find_issue_for_repair(pull, state)
     if issue is None or find_pull_of_script(issue, state) != pull:
         return None
     has_moved_pins = any(result.moved_from for result in get_pull_tests(pull, state).results)
     script = find_script(issue, state)
-    is_tested_by_script = script == pinned.test_plan.job_owner and script not in (COPY_PROFILE, REVERT_PROFILE)
-    if not is_tested_by_script or has_moved_pins or has_foreign_commits(pull, pinned.head, state):
+    is_tested_by_script = script == requested.test_plan.job_owner and script not in (COPY_PROFILE, REVERT_PROFILE)
+    if not is_tested_by_script or has_moved_pins or has_foreign_commits(pull, requested.head, state):
         return None
     snapshot = state.items[issue]
     return "\n".join(caller.get_stored_text(text) or "" for text in (snapshot.title, snapshot.body) if text)
 
 
 def build_test_job(
-    pinned: PinnedPull, test_request: MergeTestRequest, number: int, caller: Caller, *, script_task: str | None = None
+    requested: RequestedPull,
+    test_request: MergeTestRequest,
+    number: int,
+    caller: Caller,
+    *,
+    script_task: str | None = None,
 ) -> types.MergeTestJob:
-    """Describe the test of ``pinned`` for its runner. ``number`` tells it from earlier ones."""
+    """Describe the test of ``requested`` for its runner. ``number`` tells it from earlier ones."""
     state = caller.state
-    pull = pinned.pull
+    pull = requested.pull
     repository = state.repositories[pull.repo].snapshot.name
     items = (pull, *list_issues_of_pull(pull, state))
     results = get_pull_tests(pull, state).results
@@ -130,8 +135,8 @@ def build_test_job(
         pull_request=f"{repository}#{pull.number}",
         repository=str(repository),
         number=pull.number,
-        profile=pinned.test_plan.job_owner,
-        base=pinned.base,
+        profile=requested.test_plan.job_owner,
+        base=requested.base,
         heads=tuple(
             types.PullHead(other.repo, other.number, head)
             for other, head in test_request.heads
@@ -140,14 +145,14 @@ def build_test_job(
         issues=tuple(sorted(item.number for item in items if item.repo == pull.repo)),
         pinned_libraries=tuple(sorted(libraries & caller.sees)),
         order=number,
-        has_unmoved_pins=bool(list_stand_ins(pull, pinned.head, state)),
-        keeps_pins=bool(pinned.rehearsal and pinned.rehearsal.do_old_pins_pass and not pinned.awaits_pins),
-        awaits_pins=pinned.awaits_pins,
+        has_unmoved_pins=bool(list_stand_ins(pull, requested.head, state)),
+        keeps_pins=bool(requested.rehearsal and requested.rehearsal.do_old_pins_pass and not requested.awaits_pins),
+        awaits_pins=requested.awaits_pins,
         tried_locks=read_tried_locks(pull, caller),
         commits_before_plan=tuple(row for row in test_request.commits_before_plan if row[0] in caller.sees),
-        judges_foreign_commits=has_foreign_commits(pull, pinned.head, state),
+        judges_foreign_commits=has_foreign_commits(pull, requested.head, state),
         runner_commits=tuple(sorted(list_runner_commits(pull, state))),
-        expects_commands=bool(pinned.test_plan.profile),
+        expects_commands=bool(requested.test_plan.profile),
         script_task=script_task,
     )
 

@@ -15,7 +15,7 @@ from bot.runner_api.merge_tests import MergeTestJob
 from bot.state.feature_tables.branch_inspections import is_head_unread
 from bot.state.feature_tables.joint_runs import list_pull_members, list_run_members
 from bot.state.feature_tables.merge_tests import find_last_test_entry
-from bot.state.feature_tables.merges import MergeTestRequest, PinnedPull
+from bot.state.feature_tables.merges import MergeTestRequest, RequestedPull
 from bot.state.feature_tables.pin_rehearsals import has_failed_with_pins, is_rehearsal_due, list_tried_heads
 from bot.state.feature_tables.pull_tests import PULL_TESTS
 from bot.state.model import State
@@ -41,9 +41,9 @@ class PinRehearsalJobs(MergeTestJobs):
                 if list_pull_members(pull, state) and tests.results[-1].stand_ins:
                     job = describe_test_job(pull, tests.results[-1].profile, state)
                     yield replace(job, kind=self.name, needs_grant=False, readiness=Readiness.COMING)
-            elif (pinned := _find_due_rehearsal(pull, state)) and _is_settled(pull, libraries, view):
+            elif (requested := _find_due_rehearsal(pull, state)) and _is_settled(pull, libraries, view):
                 yield replace(
-                    describe_test_job(pull, pinned.test_plan.profile, state, libraries),
+                    describe_test_job(pull, requested.test_plan.profile, state, libraries),
                     kind=self.name,
                     requests=tuple(list_test_requests(pull, state)),
                     version=repr((heads, find_last_test_entry(pull, state))),
@@ -51,20 +51,20 @@ class PinRehearsalJobs(MergeTestJobs):
 
     async def build_input(self, caller: Caller, lease: Lease) -> MergeTestJob | None:
         state = caller.state
-        if (pinned := _find_due_rehearsal(lease.item, state)) is None:
+        if (requested := _find_due_rehearsal(lease.item, state)) is None:
             return None
-        after = find_last_test_entry(pinned.pull, state)
-        test_request = MergeTestRequest(list_tried_heads(pinned.pull, pinned.head, state), after)
-        return build_test_job(pinned, test_request, after, caller)
+        after = find_last_test_entry(requested.pull, state)
+        test_request = MergeTestRequest(list_tried_heads(requested.pull, requested.head, state), after)
+        return build_test_job(requested, test_request, after, caller)
 
 
-def _find_due_rehearsal(pull: IssueId, state: State) -> PinnedPull | None:
+def _find_due_rehearsal(pull: IssueId, state: State) -> RequestedPull | None:
     """Return ``pull`` as a request would list it, if its rehearsal is due and some profile can make it."""
     if not is_rehearsal_due(pull, state):
         return None
     head = state.head_commits[pull]
     plan = preview_merge_test(pull, head, state)
-    return PinnedPull(pull, head, "", test_plan=plan) if plan.profile else None
+    return RequestedPull(pull, head, "", test_plan=plan) if plan.profile else None
 
 
 def _is_settled(pull: IssueId, libraries: list[IssueId], view: JobView) -> bool:

@@ -71,10 +71,10 @@ class PinJobs(JobKind[types.ReportPins]):
                 pause=pause if stage is PinStage.RELEASE else None,
                 awaited_since=_find_start_of_wait(pull, result, state),
             )
-        for _, pinned in list_moving_pulls(state, view.now):
-            coming = find_result_with_stand_ins(pinned.pull, pinned.head, state)
-            if coming and _find_due_pins(pinned.pull, state) is None:
-                job = describe_pull_job(self.name, pinned.pull, coming.profile, state)
+        for _, requested in list_moving_pulls(state, view.now):
+            coming = find_result_with_stand_ins(requested.pull, requested.head, state)
+            if coming and _find_due_pins(requested.pull, state) is None:
+                job = describe_pull_job(self.name, requested.pull, coming.profile, state)
                 yield replace(job, readiness=Readiness.COMING)
 
     async def build_input(self, caller: Caller, lease: Lease) -> types.PinJob | None:
@@ -137,8 +137,8 @@ def _map_named_releases(pull: IssueId, state: State) -> dict[RepoId, str]:
 def _find_newest_head(pull: IssueId, state: State) -> str:
     """Return the commit that a request waits to merge, which ecos may not have polled yet, or else the head."""
     match find_merge_request(pull, state):
-        case _, pinned if is_awaiting_merge(pull, state):
-            return pinned.head
+        case _, requested if is_awaiting_merge(pull, state):
+            return requested.head
         case _:
             return state.head_commits.get(pull, "")
 

@@ -46,12 +46,12 @@ class UserTestJobs(JobKind[ReportUserTest]):
                 version=_format_version(request, test_request),
                 awaited_since=request.at,
             )
-        for request, pinned in list_moving_pulls(state, view.now):
+        for request, requested in list_moving_pulls(state, view.now):
             user = next(
-                (user for user in pinned.outside_users if user.tester and user.repo in state.repositories), None
+                (user for user in requested.outside_users if user.tester and user.repo in state.repositories), None
             )
-            if user and pinned.pull not in due_tests and not request.skips_tests(pinned):
-                job = describe_user_job(pinned.pull, user.repo, user.tester, (), state)
+            if user and requested.pull not in due_tests and not request.skips_tests(requested):
+                job = describe_user_job(requested.pull, user.repo, user.tester, (), state)
                 yield replace(job, readiness=Readiness.COMING)
 
     async def build_input(self, caller: Caller, lease: Lease) -> UserTestJob | None:
@@ -108,11 +108,11 @@ class UserTestJobs(JobKind[ReportUserTest]):
 
 def _map_due_tests(state: State) -> dict[IssueId, tuple[MergeRequest, UserTestRequest]]:
     return {
-        pinned.pull: (request, test_request)
+        requested.pull: (request, test_request)
         for _, request in sorted(MERGE_REQUESTS.of(state).items())
-        for pinned in request.waiting_pulls
-        if pinned.note and (test_request := pinned.note.user_test)
-        if pinned.pull in state.items and test_request.user in state.repositories
+        for requested in request.waiting_pulls
+        if requested.note and (test_request := requested.note.user_test)
+        if requested.pull in state.items and test_request.user in state.repositories
         if test_request.after == find_last_user_test_entry(test_request.user, state)
     }
 

@@ -22,7 +22,7 @@ from bot.record.detail import WriteOutcomeDetail
 from bot.record.kind import kind
 
 
-class PinEnd(StrEnum):
+class CommentPinEnd(StrEnum):
     """The result of pinning a roll-up."""
 
     PINNED = "pinned"
@@ -32,54 +32,56 @@ class PinEnd(StrEnum):
 
 
 @kind("pin-ended")
-class PinEnded(WriteOutcomeDetail):
+class CommentPinEnded(WriteOutcomeDetail):
     """The detail of a receipt that records the result of pinning. If a receipt lacks it, the pin is as before."""
 
-    end: PinEnd
+    end: CommentPinEnd
 
 
-class PinPlan(Record):
+class CommentPinWriteInput(Record):
     """What a write of the roll-up needs to know in order to pin the comment."""
 
     wanted: bool = False
     """Whether the comment should be pinned."""
-    known: PinEnd | None = None
+    known: CommentPinEnd | None = None
     """The last result of pinning the known comment, if there is one."""
 
 
-class PinOutcome(Record):
+class CommentPinOutcome(Record):
     """The outcome of the pinning step of one write."""
 
-    end: PinEnd | None = None
+    end: CommentPinEnd | None = None
     """The result, or ``None`` if the pin is as in earlier receipts."""
     refusal: str | None = None
     """The reason why GitHub refused to pin the comment."""
 
 
-_PIN_UNCHANGED = PinOutcome()
+_COMMENT_PIN_UNCHANGED = CommentPinOutcome()
 
 
-async def pin_comment_if_needed(task: WriteTask, comment: CommentId, own_comments: Found) -> PinOutcome | RetryLater:
+async def pin_comment_if_needed(
+    task: WriteTask, comment: CommentId, own_comments: Found
+) -> CommentPinOutcome | RetryLater:
     """Pin the up-to-date ``comment``, if the task asks for that and no earlier result stands against it.
 
     ``own_comments`` holds ecos's comments as they were before this one was written.
     """
-    plan = task.plan if isinstance(task.plan, PinPlan) else PinPlan()
+    plan = task.plan if isinstance(task.plan, CommentPinWriteInput) else CommentPinWriteInput()
     if not plan.wanted:
-        return _PIN_UNCHANGED
+        return _COMMENT_PIN_UNCHANGED
     comments_before = {own_comment.id: own_comment for own_comment in own_comments.comments}
     if plan.known is not None and not _replaces_pinned_comment(plan, task, comment):
-        return _PIN_UNCHANGED
+        return _COMMENT_PIN_UNCHANGED
     if plan.known is not None and _was_unpinned(task, comments_before):
-        return PinOutcome(PinEnd.LEFT)
+        return CommentPinOutcome(CommentPinEnd.LEFT)
     if comment in comments_before and comments_before[comment].pinned:
-        return PinOutcome(PinEnd.PINNED)
+        return CommentPinOutcome(CommentPinEnd.PINNED)
     return await _pin_unless_another_is_pinned(task, comment)
 
 
-def _replaces_pinned_comment(plan: PinPlan, task: WriteTask, comment: CommentId) -> bool:
+def _replaces_pinned_comment(plan: CommentPinWriteInput, task: WriteTask, comment: CommentId) -> bool:
     """Return whether ``comment`` replaced a pinned comment, and so must be pinned."""
-    return plan.known is PinEnd.PINNED and comment != task.comment
+    return plan.known is CommentPinEnd.PINNED and comment != task.comment
 
 
 def _was_unpinned(task: WriteTask, comments_before: Mapping[CommentId, FetchedComment]) -> bool:
@@ -87,7 +89,7 @@ def _was_unpinned(task: WriteTask, comments_before: Mapping[CommentId, FetchedCo
     return task.comment is not None and task.comment in comments_before and not comments_before[task.comment].pinned
 
 
-async def _pin_unless_another_is_pinned(task: WriteTask, comment: CommentId) -> PinOutcome | RetryLater:
+async def _pin_unless_another_is_pinned(task: WriteTask, comment: CommentId) -> CommentPinOutcome | RetryLater:
     """Pin ``comment`` on GitHub, after checking that no other comment is pinned.
 
     GitHub pins only one comment of an issue, and ecos must not replace a person's pin.
@@ -96,24 +98,24 @@ async def _pin_unless_another_is_pinned(task: WriteTask, comment: CommentId) -> 
         task, Call(task.installation, "GET", build_thread_path(task)), _parse_pinned_comment_id
     )
     if isinstance(response, CallSuccess) and response.body is not None and response.body != comment:
-        return PinOutcome(PinEnd.LEFT)
+        return CommentPinOutcome(CommentPinEnd.LEFT)
     if isinstance(response, CallSuccess):
         path = f"{build_comment_path(task, comment)}/pin"
         response = await send_and_classify(task, Call(task.installation, "PUT", path))
     match response:
         case CallSuccess():
-            return PinOutcome(PinEnd.PINNED)
+            return CommentPinOutcome(CommentPinEnd.PINNED)
         case PermanentRefusal(reason=reason):
-            return PinOutcome(PinEnd.REFUSED, f"the comment is not pinned: {reason}")
+            return CommentPinOutcome(CommentPinEnd.REFUSED, f"the comment is not pinned: {reason}")
         case RetryLater():
             return response
 
 
-class _IssueWithPin(GitHubShape):
+class _IssueWithPinnedComment(GitHubShape):
     pinned_comment: ObjectWithId | None = None
 
 
 def _parse_pinned_comment_id(body: Any) -> int | None:
     """Return the id of the comment that is pinned on the issue in ``body``, if any. Raises Outage if it is no issue."""
-    pinned = parse_shape(body, _IssueWithPin, "an issue").pinned_comment
+    pinned = parse_shape(body, _IssueWithPinnedComment, "an issue").pinned_comment
     return pinned.id if pinned else None
