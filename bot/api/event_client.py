@@ -40,7 +40,7 @@ class EventFollower:
 
     async def read_from_bus(self, bus: Bus, name: str) -> None:
         """Read the events from ``bus`` as the consumer group ``name``."""
-        await self._retry_after_outages(lambda: self._consume_deliveries(bus, name))
+        await self._retry_after_outages(lambda: self._consume_messages(bus, name))
 
     async def _retry_after_outages(self, read: Callable[[], Awaitable[None]]) -> None:
         while True:
@@ -89,17 +89,17 @@ class EventFollower:
             fields = {}
         raise Outage("the connection to ecos ended")
 
-    async def _consume_deliveries(self, bus: Bus, group: str) -> None:
+    async def _consume_messages(self, bus: Bus, group: str) -> None:
         while True:
-            deliveries = await bus.receive(EVENTS_TOPIC, group, RETRY_DELAY_SECONDS if self.follow else 0)
+            messages = await bus.receive(EVENTS_TOPIC, group, RETRY_DELAY_SECONDS if self.follow else 0)
             self._is_failing = False
-            if not deliveries and not self.follow:
+            if not messages and not self.follow:
                 return
-            for delivery in deliveries:
+            for message in messages:
                 try:
-                    if delivery.fault is not None:
-                        raise UserMistake(delivery.fault)
-                    self.handle(CLOUD_EVENTS.decode(delivery.body))
+                    if message.fault is not None:
+                        raise UserMistake(message.fault)
+                    self.handle(CLOUD_EVENTS.decode(message.body))
                 except UserMistake as error:
-                    self.warn(f"skipped entry {delivery.position} of {EVENTS_TOPIC}: {error}")
-            await bus.acknowledge(EVENTS_TOPIC, group, deliveries)
+                    self.warn(f"skipped entry {message.position} of {EVENTS_TOPIC}: {error}")
+            await bus.acknowledge(EVENTS_TOPIC, group, messages)

@@ -12,7 +12,7 @@ from bot.dashboard.recent_views import RecentViews
 from bot.dashboard.render import get_template_environment
 from bot.dashboard.threads import run_in_thread
 from bot.dashboard.viewers import ViewerFactory
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS
 from bot.state.reachability import is_importing
 
 MIN_ITEMS_FOR_WARMING = 20_000
@@ -64,7 +64,7 @@ class CacheWarmer:
     async def prepare_review(self) -> None:
         """Compile the templates of the review, once an agent has delivered something."""
         state = self._parts.state
-        if not self._is_review_prepared and RUNNER_DELIVERIES.of(state):
+        if not self._is_review_prepared and PUSHED_COMMITS.of(state):
             await run_in_thread(_compile_templates, state.policy.language, _REVIEW_TEMPLATES)
             self._is_review_prepared = True
 

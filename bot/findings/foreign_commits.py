@@ -17,7 +17,6 @@ from bot.record.text import TextLookup
 from bot.state.feature_tables.branch_inspections import get_branch_inspection
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.consent import find_request_wait
-from bot.state.feature_tables.deliveries import list_pull_deliveries
 from bot.state.feature_tables.merge_tests import (
     MergeTest,
     MergeTestOutcome,
@@ -27,6 +26,7 @@ from bot.state.feature_tables.merge_tests import (
     list_tests_of_head,
 )
 from bot.state.feature_tables.pull_tests import get_pull_tests
+from bot.state.feature_tables.pushed_commits import list_commits_pushed_to_pull
 from bot.state.model import State
 from bot.state.visibility import may_show_code
 
@@ -40,7 +40,7 @@ KINDS_THAT_STOP_ONCE = (
 
 
 def list_runner_commits(pull: IssueId, state: State) -> set[str]:
-    commits = {delivery.commit for _, delivery in list_pull_deliveries(pull, state)}
+    commits = {pushed.commit for _, pushed in list_commits_pushed_to_pull(pull, state)}
     return commits | {row.commit for row in get_pull_tests(pull, state).results if row.moved_from}
 
 
@@ -58,7 +58,7 @@ def _follow_parents(head: str, parents: dict[str, str]) -> list[str]:
 
 def has_foreign_commits(pull: IssueId, head: str, state: State) -> bool:
     """Return whether ``pull`` has work at ``head`` that no runner pushed."""
-    if all(delivery.is_repair for _, delivery in list_pull_deliveries(pull, state)):
+    if all(pushed.is_repair for _, pushed in list_commits_pushed_to_pull(pull, state)):
         return True
     of_runners = list_runner_commits(pull, state)
     if of_runners.isdisjoint(list_heads_with_same_diff(pull, head, state)):

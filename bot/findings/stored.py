@@ -22,14 +22,6 @@ from bot.record.plain import from_plain
 from bot.record.proof import BaseComparison, CommitProof, ReviewObjection
 from bot.record.text import TextLookup
 from bot.state.feature_tables.branch_inspections import get_branch_inspection
-from bot.state.feature_tables.deliveries import (
-    RUNNER_DELIVERIES,
-    Delivery,
-    list_leftover_repairs,
-    list_pull_deliveries,
-    list_standing_deliveries,
-    map_weakening_commits,
-)
 from bot.state.feature_tables.merge_tests import (
     MergeTestOutcome,
     find_test_with_proof,
@@ -38,6 +30,14 @@ from bot.state.feature_tables.merge_tests import (
 )
 from bot.state.feature_tables.plan_reviews import PlanReview
 from bot.state.feature_tables.pull_tests import find_commit_result
+from bot.state.feature_tables.pushed_commits import (
+    PUSHED_COMMITS,
+    PushedCommit,
+    list_commits_pushed_to_pull,
+    list_leftover_repairs,
+    list_standing_commits,
+    map_weakening_commits,
+)
 from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.model import State
 from bot.work.pulls import list_issues_worked_on
@@ -76,7 +76,7 @@ def list_issue_findings(
     commits = list_judged_commits(issue, pull, state, get_text, head)
     findings = list_commit_findings(commits, has_untested_commits=has_untested_commits(pull, head, state))
     kinds = {finding.kind for finding in findings}
-    without_proof = _list_warnings_of_erased_proofs(list_standing_deliveries(issue, pull, state), get_text)
+    without_proof = _list_warnings_of_erased_proofs(list_standing_commits(issue, pull, state), get_text)
     findings += (finding for finding in without_proof if finding.kind not in kinds)
     findings.sort(key=lambda finding: finding.kind.weight.verdict.rank)
     # A command about an issue finds its pull request only in the same repository.
@@ -108,12 +108,12 @@ def _add_state_of_test(finding: Finding, pull: IssueId, head: str, state: State)
     return finding
 
 
-def _list_warnings_of_erased_proofs(deliveries: Sequence[Delivery], get_text: TextLookup) -> Iterator[Finding]:
-    """Yield the warnings that the log still tells of those ``deliveries`` whose evidence is erased."""
-    erased = [row for row in deliveries if row.proof and get_text(row.proof) is None]
+def _list_warnings_of_erased_proofs(pushed_commits: Sequence[PushedCommit], get_text: TextLookup) -> Iterator[Finding]:
+    """Yield the warnings that the log still tells of those ``pushed_commits`` whose evidence is erased."""
+    erased = [row for row in pushed_commits if row.proof and get_text(row.proof) is None]
     if any(row.has_uncovered_folders for row in erased):
         yield Finding(FindingKind.UNCOVERED_FOLDERS, name_count=1)
-    if not erased or erased[-1] is not deliveries[-1]:
+    if not erased or erased[-1] is not pushed_commits[-1]:
         return
     if erased[-1].ignores_failures:
         yield Finding(FindingKind.FAILURES_IGNORED)
@@ -127,35 +127,35 @@ def read_plan_objections(review: PlanReview, get_text: TextLookup) -> tuple[Revi
     return None if text is None else from_plain(tuple[ReviewObjection, ...], json.loads(text))
 
 
-def read_proof(delivery: Delivery, get_text: TextLookup) -> CommitProof | None:
-    """Return the proof of ``delivery``, or ``None`` if its runner sent none, or it was erased."""
-    text = get_text(delivery.proof) if delivery.proof else None
+def read_proof(pushed: PushedCommit, get_text: TextLookup) -> CommitProof | None:
+    """Return the proof of ``pushed``, or ``None`` if its runner sent none, or it was erased."""
+    text = get_text(pushed.proof) if pushed.proof else None
     return decode_document(CommitProof, text.encode()) if text else None
 
 
 def read_pull_proofs(pull: IssueId, state: State, get_text: TextLookup) -> dict[str, CommitProof]:
     """Return the proofs of the commits that runners pushed to ``pull``, by commit."""
     return {
-        delivery.commit: proof
-        for _, delivery in list_pull_deliveries(pull, state)
-        if (proof := read_proof(delivery, get_text))
+        pushed.commit: proof
+        for _, pushed in list_commits_pushed_to_pull(pull, state)
+        if (proof := read_proof(pushed, get_text))
     }
 
 
-def read_judged_commit(issue: IssueId, delivery: Delivery, state: State, get_text: TextLookup) -> JudgedCommit:
-    """Return what was known about ``delivery`` when it was pushed."""
-    proof = read_proof(delivery, get_text)
-    result = find_commit_result(delivery.pull, delivery.commit, state)
+def read_judged_commit(issue: IssueId, pushed: PushedCommit, state: State, get_text: TextLookup) -> JudgedCommit:
+    """Return what was known about ``pushed`` when it was pushed."""
+    proof = read_proof(pushed, get_text)
+    result = find_commit_result(pushed.pull, pushed.commit, state)
     return JudgedCommit(
         issue=issue.number,
-        commit=delivery.commit,
+        commit=pushed.commit,
         proof=proof,
-        has_test_command=delivery.tests is not None,
-        is_repair=delivery.is_repair,
-        # The delivery's own flag is also set for a repair that only merged the base.
-        broke_off=proof.broke_off if proof else delivery.broke_off,
+        has_test_command=pushed.tests is not None,
+        is_repair=pushed.is_repair,
+        # The commit's own flag is also set for a repair that only merged the base.
+        broke_off=proof.broke_off if proof else pushed.broke_off,
         only_in_workspace=result is not None and result.only_in_workspace,
-        weakens_tests=delivery.fails_earlier_tests,
+        weakens_tests=pushed.fails_earlier_tests,
     )
 
 
@@ -200,10 +200,10 @@ def _list_pushed_commits(issue: IssueId, pull: IssueId, state: State, get_text: 
     # A weakening whose own issue has left the pull request counts for all others.
     leftovers = (row for row in list_leftover_repairs(pull, state) if row.commit in weakening)
     # The repairs of a person's pull request are its own, and count for each issue that it closes.
-    of_pull = () if issue == pull else list_standing_deliveries(pull, pull, state)
+    of_pull = () if issue == pull else list_standing_commits(pull, pull, state)
     commits = (
-        read_judged_commit(issue, delivery, state, get_text)
-        for delivery in (*leftovers, *list_standing_deliveries(issue, pull, state), *of_pull)
+        read_judged_commit(issue, pushed, state, get_text)
+        for pushed in (*leftovers, *list_standing_commits(issue, pull, state), *of_pull)
     )
     has_foreign_commit = _has_later_foreign_commit(issue, pull, state)
     return [
@@ -239,7 +239,7 @@ def has_untested_commits(pull: IssueId, head: str, state: State) -> bool:
 def list_delivered_commits(pull: IssueId, state: State) -> list[list[str]]:
     """Return the commits that runners pushed to ``pull``, as one list for each issue that has any, oldest first."""
     by_issue = (
-        [delivery.commit for delivery in deliveries if delivery.pull == pull]
-        for deliveries in RUNNER_DELIVERIES.of(state).values()
+        [pushed.commit for pushed in pushed_commits if pushed.pull == pull]
+        for pushed_commits in PUSHED_COMMITS.of(state).values()
     )
     return [commits for commits in by_issue if commits]

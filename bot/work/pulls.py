@@ -2,7 +2,7 @@
 
 from bot.basics.vocabulary import IssueId, ItemKind, Relation
 from bot.record.link import Link
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, list_pull_deliveries
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS, list_commits_pushed_to_pull
 from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
@@ -44,9 +44,11 @@ def list_issues_worked_on(pull: IssueId, state: State, *, with_inferred: bool) -
         return link.relation is Relation.CLOSES and state.links[link].is_confirmed
 
     linked = {link.target for link in state.links_of.get(pull, ()) if link.source == pull and shows_work(link)}
-    deliveries = RUNNER_DELIVERIES.of(state)
+    pushed_commits = PUSHED_COMMITS.of(state)
     # Once an issue was redone elsewhere, ecos no longer checks whether ``pull`` still has its work.
-    delivered = {issue for issue, _ in list_pull_deliveries(pull, state) if deliveries[issue][-1].pull == pull}
+    delivered = {
+        issue for issue, _ in list_commits_pushed_to_pull(pull, state) if pushed_commits[issue][-1].pull == pull
+    }
     issues = {issue for issue in linked | delivered if not is_work_removed(issue, pull, state)}
     return issues - {pull} or issues
 

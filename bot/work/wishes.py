@@ -6,9 +6,9 @@ from collections.abc import Iterable
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import find_closing_items, list_issues_closed_by
-from bot.state.feature_tables.deliveries import list_pull_deliveries
 from bot.state.feature_tables.drops import DROPS
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, has_active_joint_run
+from bot.state.feature_tables.pushed_commits import list_commits_pushed_to_pull
 from bot.state.feature_tables.repairs import takes_remarks
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.state.feature_tables.wishes import WISHES, Wish, may_grow_by_wish
@@ -57,7 +57,7 @@ def map_commits_for_planner(plan: IssueId, state: State) -> dict[RepoId, str]:
     if not may_grow_by_wish(plan, state):
         return {}
     found = {find_pull_for_wish(issue, state) for issue in list_open_issues(plan, state)}
-    pulls = [pull for pull in found if pull and pull in state.head_commits and list_pull_deliveries(pull, state)]
+    pulls = [pull for pull in found if pull and pull in state.head_commits and list_commits_pushed_to_pull(pull, state)]
     counts = Counter(pull.repo for pull in pulls)
     return {pull.repo: state.head_commits[pull] for pull in pulls if counts[pull.repo] == 1}
 

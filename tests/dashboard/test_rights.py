@@ -40,10 +40,10 @@ from bot.record.observed import STAND_IN_USER_ID
 from bot.record.policy import Agent
 from bot.runner_api.preflight import CommandLines, CommandSearch
 from bot.state.feature_tables.claims import ClaimHolder
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS, PushedCommit
 from tests.api.caller_harness import AccessHarness, build_agent_rows
 from tests.features.agents.runs.booking_harness import build_account_row, build_attempt, build_run_row
 from tests.state.harness import (
@@ -122,7 +122,7 @@ async def test_visitor_sees_only_what_github_lets_them_read(user, settings, sees
     ],
 )
 async def test_transcript_needs_write_rights_and_all_code_that_the_run_was_given(roles, sources, policy, may_read):
-    state = build_state((RUNNER_DELIVERIES, ISSUE, (Delivery(PULL, "head", sources=sources),)), **policy)
+    state = build_state((PUSHED_COMMITS, ISSUE, (PushedCommit(PULL, "head", sources=sources),)), **policy)
     assert await may_read_transcript(*await build_viewer(ANNA, roles, state), ISSUE) is may_read
 
 
@@ -202,7 +202,7 @@ async def test_siblings_of_the_tests_and_of_an_attempt_without_transcript_count_
     siblings, attempts, may_read
 ):
     result = (PULL_TESTS, PULL, PullTests((CommitResult("head", "base", "coder", siblings),)))
-    rows = (RUNNER_DELIVERIES, ISSUE, (Delivery(PULL, "head"),)), result, build_run_row(*attempts)
+    rows = (PUSHED_COMMITS, ISSUE, (PushedCommit(PULL, "head"),)), result, build_run_row(*attempts)
     state = build_state(*rows, trust=((API_NAME, WEB_NAME),), share_code=((API_NAME, WEB_NAME),))
     assert await may_read_transcript(*await build_viewer(ANNA, {API: "write"}, state), ISSUE) is may_read
 
@@ -401,7 +401,7 @@ async def test_link_and_upstream_item_of_hidden_work_do_not_exist_for_a_viewer(r
 )
 async def test_page_of_a_run_shows_its_output_like_a_transcript_and_its_cost_to_writers(roles, shows_output, dollars):
     run = build_run_row(build_attempt(cost=2_000_000))
-    state = build_state(run, (RUNNER_DELIVERIES, ISSUE, (Delivery(PULL, "head", sources=(WEB,)),)))
+    state = build_state(run, (PUSHED_COMMITS, ISSUE, (PushedCommit(PULL, "head", sources=(WEB,)),)))
     viewer, parts = await build_viewer(ANNA, roles, state)
     page = await run_pages._show_run(viewer, Request(parts, {"owner": "acme", "repo": "api", "number": 1}, {}))
     assert (page["output"] is not None, page["attempts"][0].dollars) == (shows_output, dollars)

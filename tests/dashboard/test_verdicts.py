@@ -25,7 +25,7 @@ from bot.record.proof import (
 )
 from bot.runner.publishing.description import render_section_marker
 from bot.runner_api.pins import PassedTests
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
 from tests.features.agents.runs.joint_harness import API
 from tests.features.agents.runs.run_harness import PROFILE, WAZAA
@@ -142,7 +142,7 @@ def test_proof_of_a_runner_that_dies_is_kept_and_is_erased_with_the_issue():
     night.repair(WEAKENED, dies=True)
     assert night.list_verdicts() == ["worth a look"]
 
-    proof = RUNNER_DELIVERIES.of(night.state)[night.get_item_id(night.issue)][-1].proof
+    proof = PUSHED_COMMITS.of(night.state)[night.get_item_id(night.issue)][-1].proof
     assert "test_vat" in night.history.get_text(proof)
     night.act_and_settle(acts.DeleteIssue, "anna", night.issue)
     assert night.history.get_text(proof) is None

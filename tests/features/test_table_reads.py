@@ -41,7 +41,7 @@ ALLOWED_READS: dict[str, set[str]] = {
         "REPAIRS",
         "REQUEST_WAITS",
         "RESTORED_ISSUES",
-        "RUNNER_DELIVERIES",
+        "PUSHED_COMMITS",
         "RUN_REQUESTS",
         "USER_TESTS",
     },
@@ -65,7 +65,7 @@ ALLOWED_READS: dict[str, set[str]] = {
         "SESSIONS",
         "WISHES",
     },
-    "upkeep": {"AGENTS", "BRANCHES", "CI_RUNS", "CLAIMS", "MARKS", "MERGE_REQUESTS", "REPAIRS", "RUNNER_DELIVERIES"},
+    "upkeep": {"AGENTS", "BRANCHES", "CI_RUNS", "CLAIMS", "MARKS", "MERGE_REQUESTS", "REPAIRS", "PUSHED_COMMITS"},
 }
 """The tables of higher groups that each group reads, by the names of their constants."""
 

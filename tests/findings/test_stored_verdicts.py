@@ -8,11 +8,11 @@ from bot.findings.stored import has_untested_commits, list_issue_findings
 from bot.record.codec import encode_document
 from bot.record.proof import CommitProof, EarlierTestsCheck, EarlierTestsOutcome
 from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, BranchInspection, UnreportedCommit
-from bot.state.feature_tables.deliveries import (
-    RUNNER_DELIVERIES,
-    Delivery,
-)
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests
+from bot.state.feature_tables.pushed_commits import (
+    PUSHED_COMMITS,
+    PushedCommit,
+)
 from bot.state.feature_tables.removed_work import REMOVED_WORK, RemovedWork
 from bot.work.pulls import list_issues_worked_on
 from tests.state.harness import ISSUE, OTHER_ISSUE, PULL, WEB_ISSUE, build_state
@@ -25,7 +25,7 @@ TEXTS = {
     ).decode(),
     "broken off": encode_document(replace(PROOF, broke_off=True)).decode(),
 }
-WORK = Delivery(PULL, "work", tests="tests", proof="proof")
+WORK = PushedCommit(PULL, "work", tests="tests", proof="proof")
 WEAKENING = replace(WORK, commit="weakening", fails_earlier_tests=True)
 REPAIR = replace(WORK, commit="repair", is_repair=True)
 FLAWED = replace(WEAKENING, proof="flawed")
@@ -33,7 +33,7 @@ START_OVER = replace(WORK, starts_over=True)
 
 
 def deliver(*deliveries, issue=ISSUE):
-    return RUNNER_DELIVERIES, issue, deliveries
+    return PUSHED_COMMITS, issue, deliveries
 
 
 def record_result(commit, **fields):

@@ -17,8 +17,8 @@ from bot.record.clients import AgentAttemptEnding
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner_api.agent_tools import AgentRow
 from bot.runner_api.drops import DropIssue, FollowDrop
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS
 from bot.system.tasks import cancel_and_wait
 from tests.end_to_end.process import ecos
 from tests.runner.git.origin import run_git_command
@@ -219,7 +219,7 @@ async def test_revert_with_conflicts_goes_to_an_agent_and_dropping_the_last_issu
     agent = f"grep -q 'dropped {table}.*Do not bring it back' && echo {index} > both.txt"
     assert await machine.run_once(agent) == DELIVERED
 
-    _, revert = RUNNER_DELIVERIES.of(lab.stage.run.bot.state)[lab.issue(index).at]
+    _, revert = PUSHED_COMMITS.of(lab.stage.run.bot.state)[lab.issue(index).at]
     assert revert.commit == get_pull(lab, index).branch.head
     assert await do_reverts(machine, table) == "out"
     assert list_changed_files(lab, index) == ["both.txt", "issue-2.txt"]

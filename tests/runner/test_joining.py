@@ -25,7 +25,7 @@ from bot.runner.github.pulls import PullRequest, PullRequestClient
 from bot.runner.publishing.description import Report, add_issue_section
 from bot.runner_api import runs
 from bot.runner_api.agent_tools import AgentRow
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS
 from bot.text.links import read_links
 from bot.text.markdown.reader import parse_markdown
 from bot.text.relations import build_grammar_settings
@@ -92,7 +92,7 @@ async def test_joint_run_opens_one_pull_request_per_repository_and_tests_with_th
     assert list_subjects(lab, page) == ["Show it", "Link to it"]
     assert pull.body.count("Depends-On: shop/api#") == 1
     assert read_file(lab, table, "issue-1.txt") == f"{table}\n"
-    [delivery] = RUNNER_DELIVERIES.of(lab.stage.run.bot.state)[lab.issue(link).at]
+    [delivery] = PUSHED_COMMITS.of(lab.stage.run.bot.state)[lab.issue(link).at]
     assert delivery.commit == pull.branch.head
 
 

@@ -15,12 +15,12 @@ from bot.cli.plans.verdicts import format_plan_review, format_reasons, format_re
 from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.oversight.review.builder import describe_review
 from bot.features.oversight.review.data import (
-    DeliveryReview,
     IssueReview,
     MergeProgress,
     NamedItem,
     PassConditions,
     PullReview,
+    PushedCommitReview,
     Review,
     ReviewWarning,
     UnchangedIssue,
@@ -205,11 +205,11 @@ def _list_facts(pull: PullReview) -> Iterator[str]:
     for issue in pull.issues:
         yield f"Verdict: {issue.verdict.words}"
         yield from format_remarks(issue.copy_facts, indent=0)
-        for delivery in issue.deliveries:
-            if delivery.agent_summary and not delivery.has_outdated_summary:
-                yield f"The agent says > {' '.join(delivery.agent_summary.split())}"
-        for delivery in issue.deliveries[-1:]:
-            yield from map(str.strip, _describe_test_commands(delivery))
+        for pushed in issue.deliveries:
+            if pushed.agent_summary and not pushed.has_outdated_summary:
+                yield f"The agent says > {' '.join(pushed.agent_summary.split())}"
+        for pushed in issue.deliveries[-1:]:
+            yield from map(str.strip, _describe_test_commands(pushed))
     if pull.test_gap:
         yield pull.test_gap
 
@@ -263,8 +263,8 @@ def _describe_issue(issue: IssueReview) -> Iterator[str]:
     yield from format_remarks(issue.copy_facts, indent=4)
     for criterion in issue.criteria:
         yield f"    Criterion: {criterion}"
-    for delivery in issue.deliveries:
-        yield from _describe_delivery(delivery)
+    for pushed in issue.deliveries:
+        yield from _describe_pushed_commit(pushed)
 
 
 def _describe_later_tests(pull: PullReview) -> Iterator[str]:
@@ -319,27 +319,27 @@ def _describe_failed_check(check: FailedCheckRow) -> str:
     )
 
 
-def _describe_delivery(delivery: DeliveryReview) -> Iterator[str]:
+def _describe_pushed_commit(pushed: PushedCommitReview) -> Iterator[str]:
     """Yield the lines about one commit that an agent delivered: its hash, the agent's summary and the passed tests."""
-    kind = "Repair" if delivery.repair else "Commit"
-    warning = " (the agent broke off)" if delivery.broke_off else ""
-    if delivery.redone:
+    kind = "Repair" if pushed.repair else "Commit"
+    warning = " (the agent broke off)" if pushed.broke_off else ""
+    if pushed.redone:
         warning += " (the issue was done again later)"
-    yield f"    {kind} {delivery.commit[:SHORT_SHA_LENGTH]}{warning}"
-    if delivery.agent_summary and not delivery.has_outdated_summary:
+    yield f"    {kind} {pushed.commit[:SHORT_SHA_LENGTH]}{warning}"
+    if pushed.agent_summary and not pushed.has_outdated_summary:
         yield "      The agent says:"
-        yield from (f"      > {line}" for line in delivery.agent_summary.splitlines())
-    yield from _describe_test_commands(delivery)
-    if delivery.tested:
-        yield from _describe_test_conditions(delivery.tested)
-    if not delivery.has_outdated_review:
-        yield from format_remarks(delivery.remarks, indent=6)
-    if delivery.proof and (review := delivery.proof.review):
+        yield from (f"      > {line}" for line in pushed.agent_summary.splitlines())
+    yield from _describe_test_commands(pushed)
+    if pushed.tested:
+        yield from _describe_test_conditions(pushed.tested)
+    if not pushed.has_outdated_review:
+        yield from format_remarks(pushed.remarks, indent=6)
+    if pushed.proof and (review := pushed.proof.review):
         yield f"      {format_review_cost(review.seconds, review.dollars)}"
 
 
-def _describe_test_commands(delivery: DeliveryReview) -> Iterator[str]:
-    for results in delivery.results:
+def _describe_test_commands(pushed: PushedCommitReview) -> Iterator[str]:
+    for results in pushed.results:
         yield from format_remarks([Remark(results.words, results.commands)], indent=6)
 
 

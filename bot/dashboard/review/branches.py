@@ -66,13 +66,13 @@ async def add_branches(
 def _add_links(row: PullRow, pull: IssueId, builder: DiffBuilder) -> None:
     """Defer all diffs of ``pull``. Only the whole diff loads itself, since it may have commits of others."""
     row.diff = builder.build_link(pull, row.head or "", "whole")
-    for delivery in row.list_deliveries():
-        link = builder.build_link(pull, row.head or "", "commit", delivery.commit)
-        delivery.diff = replace(link, loads_itself=False)
+    for pushed in row.list_pushed_commits():
+        link = builder.build_link(pull, row.head or "", "commit", pushed.commit)
+        pushed.diff = replace(link, loads_itself=False)
 
 
 async def _fetch_pull(row: PullRow, pull: IssueId, builder: DiffBuilder, viewer: Viewer) -> _FetchedPull | None:
-    """Add the files of ``pull`` to its row, and attach each commit to an agent's delivery or list it among
+    """Add the files of ``pull`` to its row, and attach each commit to an agent's row or list it among
     the others. All diffs are still deferred.
     """
     try:
@@ -81,13 +81,13 @@ async def _fetch_pull(row: PullRow, pull: IssueId, builder: DiffBuilder, viewer:
         return None
     _add_branch(row, branch)
     _renew_verdicts(row, pull, branch.head, viewer)
-    deliveries = {delivery.commit: delivery for delivery in row.list_deliveries()}
-    is_by_agents = any(commit.sha in deliveries for commit in branch.commits)
+    pushed_commits = {pushed.commit: pushed for pushed in row.list_pushed_commits()}
+    is_by_agents = any(commit.sha in pushed_commits for commit in branch.commits)
     # These get no diff. Their messages prove nothing, but the page then opens the whole diff.
     cancelling = find_cancelling_commits([BranchCommit(commit.sha, commit.commit.message) for commit in branch.commits])
     commits = []
     for commit in branch.commits:
-        commit_row: CommitRow | None = deliveries.get(commit.sha)
+        commit_row: CommitRow | None = pushed_commits.get(commit.sha)
         if commit_row is None:
             commit_row = CommitRow(commit=commit.sha)
             row.other_commits.append(commit_row)
@@ -148,7 +148,7 @@ def _is_shown_by_commit(row: PullRow) -> bool:
 
     That is not so after a merge that undoes the work of the base branch.
     """
-    commits = [*row.list_deliveries(), *row.other_commits]
+    commits = [*row.list_pushed_commits(), *row.other_commits]
     diffs = [commit.diff for commit in commits if commit.diff]
     if row.more_commits or not row.diff or len(diffs) < len(commits):
         return False
@@ -189,8 +189,8 @@ def _add_branch(row: PullRow, branch: BranchChanges) -> None:
     row.more_commits = branch.more_commits
     row.has_unread_push = False
     listed = {commit.sha for commit in branch.commits}
-    for delivery in row.list_deliveries():
-        delivery.replaced = delivery.commit not in listed and not branch.more_commits
+    for pushed in row.list_pushed_commits():
+        pushed.replaced = pushed.commit not in listed and not branch.more_commits
 
 
 def _renew_verdicts(row: PullRow, pull: IssueId, head: str, viewer: Viewer) -> None:

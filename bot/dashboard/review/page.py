@@ -183,8 +183,8 @@ async def _prepare_row(row: PullRow, pull: IssueId, viewer: Viewer) -> None:
     row.may_merge = is_served and await viewer.has_permission(Permission.WRITE, pull.repo)
     stage = row.merge.stage if row.merge else None
     row.is_being_merged = stage in (MergeStage.WAITING, MergeStage.MERGED)
-    for delivery in row.list_deliveries():
-        delivery.agent_summary = reveal_hidden_characters(delivery.agent_summary)
+    for pushed in row.list_pushed_commits():
+        pushed.agent_summary = reveal_hidden_characters(pushed.agent_summary)
 
 
 PAGES = (

@@ -52,12 +52,12 @@ def fit_proofs(row: PullRow) -> None:
         issue.verdict = _fit_verdict(issue.verdict, row)
         issue.copy_facts = _fit_remarks(issue.copy_facts, row)
     row.verdict = row.verdict and _fit_verdict(row.verdict, row)
-    for delivery in row.list_deliveries():
-        delivery.remarks = [*_fit_remarks(delivery.remarks, row)]
-        proof = delivery.proof if row.may_read_code else None
+    for pushed in row.list_pushed_commits():
+        pushed.remarks = [*_fit_remarks(pushed.remarks, row)]
+        proof = pushed.proof if row.may_read_code else None
         if proof and proof.review and not row.may_merge:
             proof = replace(proof, review=replace(proof.review, dollars=None))
-        delivery.proof = clean_proof(proof, reveal_hidden_characters) if proof else None
+        pushed.proof = clean_proof(proof, reveal_hidden_characters) if proof else None
 
 
 async def fit_plan_review(review: PlanReviewReport, plan: IssueId, viewer: Viewer) -> PlanReviewReport:

@@ -8,7 +8,7 @@ from bot.dashboard.page import Viewer
 from bot.dashboard.questions import QuestionRow
 from bot.dashboard.review.diff_data import Diff
 from bot.dashboard.review.story_data import RequestRow, Story
-from bot.features.oversight.review.data import DeliveryReview, IssueReview, NamedItem, PullReview, UnchangedIssue
+from bot.features.oversight.review.data import IssueReview, NamedItem, PullReview, PushedCommitReview, UnchangedIssue
 
 
 @dataclass(kw_only=True)
@@ -24,7 +24,7 @@ class CommitRow:
 
 
 @dataclass(kw_only=True)
-class DeliveryRow(DeliveryReview, CommitRow):
+class PushedCommitRow(PushedCommitReview, CommitRow):
     replaced: bool = False
     """Whether the pull request no longer has the commit."""
     requests: list[RequestRow] = field(default_factory=list)
@@ -34,7 +34,7 @@ class DeliveryRow(DeliveryReview, CommitRow):
 
 @dataclass(kw_only=True)
 class IssueRow(IssueReview):
-    deliveries: Sequence[DeliveryRow]
+    deliveries: Sequence[PushedCommitRow]
     story: Story | None = None
 
 
@@ -58,8 +58,8 @@ class PullRow(PullReview):
     is_read_by_issue: bool = False
     """Whether the page opens the commit of each issue. Otherwise it opens the whole diff, the work as it is now."""
 
-    def list_deliveries(self) -> list[DeliveryRow]:
-        return [delivery for issue in self.issues for delivery in issue.deliveries]
+    def list_pushed_commits(self) -> list[PushedCommitRow]:
+        return [pushed for issue in self.issues for pushed in issue.deliveries]
 
 
 @dataclass
@@ -72,7 +72,7 @@ def build_pull_row(pull: PullReview) -> PullRow:
     row = PullRow(**vars(pull))
     row.issues = [IssueRow(**vars(issue)) for issue in pull.issues]
     for issue in row.issues:
-        issue.deliveries = [DeliveryRow(**vars(delivery)) for delivery in issue.deliveries]
+        issue.deliveries = [PushedCommitRow(**vars(pushed)) for pushed in issue.deliveries]
     return row
 
 

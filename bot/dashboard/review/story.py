@@ -23,8 +23,8 @@ from bot.record.proof import CriterionAnswer
 from bot.record.text import Span
 from bot.state.feature_tables.approvals import EDITS
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery, find_delivery_item
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS, PushedCommit, find_item_of_pushed_commits
 from bot.state.feature_tables.repair_triggers import RepairTrigger
 from bot.state.feature_tables.repairs import (
     RepairReason,
@@ -57,15 +57,17 @@ class StoryTeller:
     async def add_stories(self, row: PullRow, pull: IssueId) -> None:
         """Add its story to each issue of ``row``, and take out the tests' output unless the viewer may read it."""
         for issue_row in row.issues:
-            issue = find_delivery_item(find_named_item(issue_row.item, self._viewer), pull, self._viewer.audience.state)
+            issue = find_item_of_pushed_commits(
+                find_named_item(issue_row.item, self._viewer), pull, self._viewer.audience.state
+            )
             may_read_output = await may_read_all_code(self._viewer, self._parts, issue)
             issue_row.story = await self._tell_story(issue_row, issue, row, pull, may_read_output=may_read_output)
-            deliveries = RUNNER_DELIVERIES.of(self._viewer.audience.state).get(issue, ())
-            of_pull = (delivery for delivery in deliveries if delivery.pull == pull)
-            for delivery_row, delivery in zip(issue_row.deliveries, of_pull, strict=False):
-                delivery_row.requests = await self._describe_requests([*delivery.triggers], pull)
-                token = _find_repair_token(delivery, issue, self._viewer.audience.state)
-                delivery_row.requests = self._add_comments(delivery_row.requests, pull, token)
+            pushed_commits = PUSHED_COMMITS.of(self._viewer.audience.state).get(issue, ())
+            of_pull = (pushed for pushed in pushed_commits if pushed.pull == pull)
+            for commit_row, pushed in zip(issue_row.deliveries, of_pull, strict=False):
+                commit_row.requests = await self._describe_requests([*pushed.triggers], pull)
+                token = _find_repair_token(pushed, issue, self._viewer.audience.state)
+                commit_row.requests = self._add_comments(commit_row.requests, pull, token)
             if not may_read_output:
                 _withhold_test_output(issue_row)
 
@@ -137,9 +139,9 @@ class StoryTeller:
     async def _describe_reply(self, attempt: AgentAttempt, issue: IssueId, pull: IssueId) -> ReplyRow:
         remarks = [trigger for trigger in attempt.triggers if trigger.reason in REMARK_REASONS]
         state = self._viewer.audience.state
-        deliveries = (delivery for delivery in RUNNER_DELIVERIES.of(state).get(issue, ()) if delivery.pull == pull)
+        pushed_commits = (pushed for pushed in PUSHED_COMMITS.of(state).get(issue, ()) if pushed.pull == pull)
         return ReplyRow(
-            commits_before=sum(_find_repair_token(delivery, issue, state) <= attempt.token for delivery in deliveries),
+            commits_before=sum(_find_repair_token(pushed, issue, state) <= attempt.token for pushed in pushed_commits),
             remarks=self._add_comments(await self._describe_requests(remarks, pull), pull, attempt.token),
             by=attempt.profile,
             text=self._read_words(attempt.reply),
@@ -213,11 +215,11 @@ def build_place_url(files_url: str, place: str) -> str:
     return f"{files_url}/{quote(path)}#L{quote(line)}" if is_in_repository else ""
 
 
-def _find_repair_token(delivery: Delivery, issue: IssueId, state: State) -> int:
-    """Return the token of the attempt that made the repair ``delivery``, or 0 if it is none, or too old."""
+def _find_repair_token(pushed: PushedCommit, issue: IssueId, state: State) -> int:
+    """Return the token of the attempt that made the repair ``pushed``, or 0 if it is none, or too old."""
     run = AGENT_RUNS.of(state).get(issue)
-    attempts = run.attempts if run and delivery.triggers else ()
-    return max((attempt.token for attempt in attempts if attempt.triggers == delivery.triggers), default=0)
+    attempts = run.attempts if run and pushed.triggers else ()
+    return max((attempt.token for attempt in attempts if attempt.triggers == pushed.triggers), default=0)
 
 
 def _is_edited_since_work(issue: IssueId, state: State) -> bool:
@@ -235,18 +237,18 @@ def _is_edited_since_work(issue: IssueId, state: State) -> bool:
 
 
 def _withhold_test_output(issue_row: IssueRow) -> None:
-    for delivery in issue_row.deliveries:
-        if delivery.proof and delivery.proof.test_output:
-            delivery.proof = replace(delivery.proof, test_output="")
-            delivery.is_test_output_withheld = True
+    for pushed in issue_row.deliveries:
+        if pushed.proof and pushed.proof.test_output:
+            pushed.proof = replace(pushed.proof, test_output="")
+            pushed.is_test_output_withheld = True
 
 
 def _find_newest_review(issue_row: IssueRow) -> tuple[str | None, dict[str, CriterionAnswer]]:
     """Return the last commit that a model has reviewed, and its answer for each criterion."""
-    for delivery in reversed(issue_row.deliveries):
-        review = delivery.proof.review if delivery.proof else None
-        if review and not review.failure and not delivery.redone:
-            return delivery.commit, {answer.criterion: answer for answer in review.criteria}
+    for pushed in reversed(issue_row.deliveries):
+        review = pushed.proof.review if pushed.proof else None
+        if review and not review.failure and not pushed.redone:
+            return pushed.commit, {answer.criterion: answer for answer in review.criteria}
     return None, {}
 
 

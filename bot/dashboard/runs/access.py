@@ -6,8 +6,8 @@ from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.policy import Agent
 from bot.state.feature_tables.agents import find_agent_repositories, find_consenting_user
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.pull_tests import find_commit_result
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS
 from bot.state.visibility import may_show_code
 
 TRANSCRIPT_PERMISSION = Permission.WRITE
@@ -39,9 +39,9 @@ def _find_sources(issue: IssueId, parts: BotParts) -> set[RepoId]:
     store = parts.reports.transcripts
     transcripts = store.list_transcripts(issue) if store else []
     sources = {issue.repo}.union(*(transcript.sources for transcript in transcripts))
-    for delivery in RUNNER_DELIVERIES.of(state).get(issue, ()):
-        sources.update(delivery.sources)
-        if result := find_commit_result(delivery.pull, delivery.commit, state):
+    for pushed in PUSHED_COMMITS.of(state).get(issue, ()):
+        sources.update(pushed.sources)
+        if result := find_commit_result(pushed.pull, pushed.commit, state):
             sources.update(repo for repo, _ in result.siblings)
     run = AGENT_RUNS.of(state).get(issue)
     tokens = {transcript.token for transcript in transcripts}

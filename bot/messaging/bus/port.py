@@ -28,7 +28,7 @@ class BusMessage(Record):
         assert len(self.body) <= MAX_MESSAGE_BYTES, f"message {self.id} is too large"
 
 
-class Delivery(Record):
+class ReceivedMessage(Record):
     """A message that a consumer group has received from a topic."""
 
     position: str
@@ -50,15 +50,15 @@ class Bus(Protocol):
         This condition ensures that a topic has no gaps.
         """
 
-    async def receive(self, topic: str, group: str, wait: float) -> Sequence[Delivery]:
+    async def receive(self, topic: str, group: str, wait: float) -> Sequence[ReceivedMessage]:
         """Return the oldest messages that the consumer ``group`` has not acknowledged, in order.
 
         The result is empty if no message comes within ``wait`` seconds. A group that the bus does not know
         starts at the oldest message.
         """
 
-    async def acknowledge(self, topic: str, group: str, deliveries: Sequence[Delivery]) -> None:
-        """Record that the consumer ``group`` has handled ``deliveries``.
+    async def acknowledge(self, topic: str, group: str, messages: Sequence[ReceivedMessage]) -> None:
+        """Record that the consumer ``group`` has handled ``messages``.
 
         They must be what the group received last, or the first part of that.
         """

@@ -16,7 +16,13 @@ from time import monotonic
 from typing import Any
 
 from bot.basics.vocabulary import Duration, Instant
-from bot.messaging.bus.port import MAX_BATCH_MESSAGES, MAX_MESSAGE_BYTES, MESSAGE_RETENTION_MS, BusMessage, Delivery
+from bot.messaging.bus.port import (
+    MAX_BATCH_MESSAGES,
+    MAX_MESSAGE_BYTES,
+    MESSAGE_RETENTION_MS,
+    BusMessage,
+    ReceivedMessage,
+)
 from bot.messaging.bus.redis_nodes import RedisConnectionPool
 from bot.state.pending import MAX_CLOCK_SKEW
 from bot.system.clock import wall_clock
@@ -63,7 +69,7 @@ local function read(call, from)
   return call('XREADGROUP', 'GROUP', ARGV[1], '{CONSUMER_NAME}', \
 'COUNT', {MAX_BATCH_MESSAGES}, 'STREAMS', KEYS[1], from)
 end
-local found, deliveries = read(redis.pcall, '0'), {{}}
+local found, messages = read(redis.pcall, '0'), {{}}
 if found.err then
   if not found.err:find('NOGROUP') then return found end
   redis.call('XGROUP', 'CREATE', KEYS[1], ARGV[1], '0', 'MKSTREAM')
@@ -73,9 +79,9 @@ for i, entry in ipairs(found and found[1][2] or {{}}) do
   local body = entry[2] and fields(entry[2]).event
   local fault = not entry[2] and 'it was deleted' or not body and 'it has no field `event`'
     or #body > {MAX_MESSAGE_BYTES} and 'it has ' .. #body .. ' bytes, more than {MAX_MESSAGE_BYTES}'
-  deliveries[i] = {{entry[1], fault and '' or body, fault}}
+  messages[i] = {{entry[1], fault and '' or body, fault}}
 end
-return deliveries
+return messages
 """
 _TRIM_SCRIPT = f"""{_LUA_HEADER_ALLOW_OOM}{_LUA_FIELDS_FUNCTION}
 if redis.call('EXISTS', KEYS[1]) == 0 then return end
@@ -127,7 +133,7 @@ class RedisBus:
         bodies = (message.body for message in messages)
         return bool(await self._run_script(_PUBLISH_SCRIPT, _build_topic_keys(topic), *ids, *bodies))
 
-    async def receive(self, topic: str, group: str, wait: float) -> Sequence[Delivery]:
+    async def receive(self, topic: str, group: str, wait: float) -> Sequence[ReceivedMessage]:
         deadline = monotonic() + wait
         read_command = ("EVAL", _READ_SCRIPT, 1, topic, group)
         rows = await self._nodes.execute([topic], read_command)
@@ -147,12 +153,12 @@ class RedisBus:
             rows = await self._nodes.execute(
                 [topic], (*block_command, "STREAMS", topic, ">"), read_command, wait=seconds_left
             )
-        return [Delivery(position.decode(), body, fault and fault.decode()) for position, body, fault in rows]
+        return [ReceivedMessage(position.decode(), body, fault and fault.decode()) for position, body, fault in rows]
 
-    async def acknowledge(self, topic: str, group: str, deliveries: Sequence[Delivery]) -> None:
-        if deliveries:
+    async def acknowledge(self, topic: str, group: str, messages: Sequence[ReceivedMessage]) -> None:
+        if messages:
             await asyncio.sleep(0)  # other readers get their messages first
-            positions = (delivery.position for delivery in deliveries)
+            positions = (message.position for message in messages)
             await self._nodes.execute([topic], ("XACK", topic, group, *positions))
 
     async def trim_topic(self, topic: str, retention: Duration = MESSAGE_RETENTION_MS) -> None:

@@ -10,7 +10,7 @@ import apsw
 
 from bot.basics.errors import Misconfigured, Outage
 from bot.basics.vocabulary import Duration, Instant
-from bot.messaging.bus.port import MAX_BATCH_MESSAGES, MESSAGE_RETENTION_MS, BusMessage, Delivery
+from bot.messaging.bus.port import MAX_BATCH_MESSAGES, MESSAGE_RETENTION_MS, BusMessage, ReceivedMessage
 from bot.messaging.database import LazyDatabase
 from bot.system.clock import wall_clock
 from bot.system.notifier import Notifier
@@ -85,7 +85,7 @@ class SqliteBus:
         self._published.notify_all()
         return True
 
-    async def receive(self, topic: str, group: str, wait: float) -> Sequence[Delivery]:
+    async def receive(self, topic: str, group: str, wait: float) -> Sequence[ReceivedMessage]:
         deadline = monotonic() + wait
         while True:
             rows = self._db.execute(_SELECT_NEXT_MESSAGES, topic, group)
@@ -94,13 +94,13 @@ class SqliteBus:
                 continue
             seconds_left = deadline - monotonic()
             if rows or seconds_left <= 0:
-                return [Delivery(str(position), body) for position, body in rows]
+                return [ReceivedMessage(str(position), body) for position, body in rows]
             await self._wait_for_message(seconds_left)
 
-    async def acknowledge(self, topic: str, group: str, deliveries: Sequence[Delivery]) -> None:
-        if deliveries:
+    async def acknowledge(self, topic: str, group: str, messages: Sequence[ReceivedMessage]) -> None:
+        if messages:
             await asyncio.sleep(0)  # other readers get their messages first
-            self._db.execute(_UPDATE_GROUP_POSITION, int(deliveries[-1].position), topic, group)
+            self._db.execute(_UPDATE_GROUP_POSITION, int(messages[-1].position), topic, group)
 
     async def trim_topic(self, topic: str, retention: Duration = MESSAGE_RETENTION_MS) -> None:
         self._db.execute(_DELETE_OLD_MESSAGES, topic, self._now() - retention)

@@ -24,8 +24,8 @@ from bot.runner.gateway.resuming import run_agent_through_outages
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
 from bot.runner.prompts.task import QUESTION_PREFIX, KeptWork
-from bot.runner.publishing.delivery import sanitize_text
 from bot.runner.publishing.description import get_earlier_unpublished
+from bot.runner.publishing.pushed_work import sanitize_text
 from bot.runner.publishing.unpublished import add_unpublished_list
 from bot.runner.result import AttemptResult
 from bot.runner_api import runs

@@ -22,14 +22,14 @@ from bot.runner.git.workspace import Workspace
 from bot.runner.github.pulls import PullRequest
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
-from bot.runner.publishing.delivery import (
+from bot.runner.publishing.description import Report, get_earlier_unpublished
+from bot.runner.publishing.pushed_work import (
     build_commit_message,
     build_report,
-    describe_delivery,
+    describe_pushed_work,
     keep_report,
     open_or_update_pull,
 )
-from bot.runner.publishing.description import Report, get_earlier_unpublished
 from bot.runner.publishing.renaming import rename_pull
 from bot.runner.publishing.unpublished import add_unpublished_list
 from bot.runner.pushes.ownership import COPY_TRAILER
@@ -253,7 +253,7 @@ class WorkJudge:
             AgentAttemptEnding.PULL_REQUEST,
             detail="",
             leaves_requests_open=passed.proof.broke_off or is_idle or self._repeats_idle_push(workspace, changes),
-            delivered=describe_delivery(self._parts, spec, workspace, report),
+            delivered=describe_pushed_work(self._parts, spec, workspace, report),
             passed=self._describe_pass(workspace, commit or workspace.head_commit, passed),
         )
         await self._announce_push(result)

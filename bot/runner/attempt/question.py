@@ -9,7 +9,7 @@ from bot.runner.agents.log import add_to_log
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
 from bot.runner.prompts.task import QUESTION_PREFIX
-from bot.runner.publishing.delivery import sanitize_text
+from bot.runner.publishing.pushed_work import sanitize_text
 from bot.runner_api.agent_tools import Ask
 from bot.runner_api.operations import ASK
 from bot.runner_api.runs import AttemptSpec

@@ -9,7 +9,7 @@ from bot.runner.agents.log import add_to_log
 from bot.runner.agents.output import MAX_REFUSED_CALLS, READERS_BY_FORMAT
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
-from bot.runner.publishing.delivery import sanitize_text
+from bot.runner.publishing.pushed_work import sanitize_text
 from bot.runner_api.runs import AttemptSpec
 from bot.text.agent_reports import says_no_change_is_needed
 from bot.text.templates import MessageTemplates

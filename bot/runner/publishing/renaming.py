@@ -5,8 +5,8 @@ from dataclasses import dataclass
 from bot.basics.vocabulary import IssueRef, Language
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
-from bot.runner.publishing.delivery import sanitize_text
 from bot.runner.publishing.names import clean_name, mark_own_title, may_replace_title
+from bot.runner.publishing.pushed_work import sanitize_text
 from bot.runner_api.agent_tools import ContextReport
 from bot.runner_api.runs import AttemptSpec
 from bot.text.templates import MessageTemplates

@@ -11,8 +11,8 @@ from bot.findings.wording import word_unpublished
 from bot.record.proof import UnpublishedChange, clean_record
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
-from bot.runner.publishing.delivery import sanitize_text
 from bot.runner.publishing.description import get_earlier_unpublished
+from bot.runner.publishing.pushed_work import sanitize_text
 from bot.runner_api.runs import AttemptSpec
 from bot.text.plain import truncate_line
 from bot.text.templates import MessageTemplates

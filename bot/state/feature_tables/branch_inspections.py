@@ -7,7 +7,7 @@ from collections import defaultdict
 
 from bot.basics.record import Record
 from bot.basics.vocabulary import ChangeReach, IssueId
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS
 from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -62,15 +62,15 @@ def get_change_reach(pull: IssueId, head: str, state: State) -> ChangeReach:
 def map_delivered_work(state: State) -> dict[IssueId, list[DeliveredWork]]:
     """Map each pull request to the work that it should have, or is known to have lost."""
     work_by_pull = defaultdict[IssueId, list[DeliveredWork]](list)
-    for issue, deliveries in sorted(RUNNER_DELIVERIES.of(state).items()):
+    for issue, pushed_commits in sorted(PUSHED_COMMITS.of(state).items()):
         commits_by_pull: dict[IssueId, list[str]] = {}
-        for delivery in deliveries:
-            if not delivery.is_repair:
-                commits_by_pull[delivery.pull] = [delivery.commit]
-            elif delivery.commit not in commits_by_pull.get(delivery.pull, [delivery.commit]):
-                commits_by_pull[delivery.pull].append(delivery.commit)
+        for pushed in pushed_commits:
+            if not pushed.is_repair:
+                commits_by_pull[pushed.pull] = [pushed.commit]
+            elif pushed.commit not in commits_by_pull.get(pushed.pull, [pushed.commit]):
+                commits_by_pull[pushed.pull].append(pushed.commit)
         for pull, (commit, *repairs) in commits_by_pull.items():
-            if pull == deliveries[-1].pull or is_work_removed(issue, pull, state):
+            if pull == pushed_commits[-1].pull or is_work_removed(issue, pull, state):
                 work_by_pull[pull].append(DeliveredWork(issue, commit, tuple(repairs)))
     return dict(work_by_pull)
 

@@ -3,10 +3,12 @@
 ``features/agents/runs`` writes the table.
 """
 
+from msgspec import field
+
 from bot.basics.record import Record
 from bot.basics.vocabulary import Index, IssueId
-from bot.state.feature_tables.deliveries import Delivery
 from bot.state.feature_tables.joint_runs import JointRunMember
+from bot.state.feature_tables.pushed_commits import PushedCommit
 from bot.state.tables import FeatureTable
 
 
@@ -17,7 +19,7 @@ class PendingPush(Record):
     runner: str
     token: Index
     """The token of the attempt."""
-    delivery: Delivery | None = None
+    pushed: PushedCommit | None = field(name="delivery", default=None)
     """What the runner has announced, with the issue in place of the pull request. Older entries lack it."""
     member: JointRunMember | None = None
     """The issue's place in its joint run, which it loses when its attempt fails."""

@@ -177,7 +177,7 @@ class MergeGroupEvent(RepositoryEnvelope, kw_only=True):
     merge_group: MergeGroup
 
 
-class PushedCommit(GitHubShape):
+class CommitOfPush(GitHubShape):
     added: tuple[str, ...] = ()
     removed: tuple[str, ...] = ()
     modified: tuple[str, ...] = ()
@@ -188,7 +188,7 @@ class PushEvent(RepositoryEnvelope, kw_only=True):
     ref: str
     forced: bool = False
     deleted: bool = False
-    commits: tuple[PushedCommit, ...] = ()
+    commits: tuple[CommitOfPush, ...] = ()
 
 
 def _translate_completed_check_run(collector: TextCollector, event: CheckRunEvent) -> Inbound | None:

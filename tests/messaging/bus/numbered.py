@@ -4,7 +4,7 @@ import asyncio
 from collections.abc import Callable, Sequence
 
 from bot.basics.vocabulary import DAY, Duration
-from bot.messaging.bus.port import Bus, BusMessage, Delivery
+from bot.messaging.bus.port import Bus, BusMessage, ReceivedMessage
 from bot.messaging.bus.redis import RedisBus
 from tests.messaging.redis_servers import RedisServer
 
@@ -22,7 +22,7 @@ def make_messages(*ids: int) -> list[BusMessage]:
     return [BusMessage(str(n), b"%d" % n) for n in ids]
 
 
-def parse_numbers(deliveries: Sequence[Delivery]) -> list[int]:
+def parse_numbers(deliveries: Sequence[ReceivedMessage]) -> list[int]:
     """Return the number in the body of each delivery."""
     return [int(delivery.body) for delivery in deliveries]
 
@@ -43,7 +43,7 @@ async def receive_and_confirm(bus: Bus, group: str = "g", confirmed: int | None 
     return parse_numbers(deliveries)
 
 
-async def start_blocked_reader(bus: Bus, server: RedisServer) -> asyncio.Task[Sequence[Delivery]]:
+async def start_blocked_reader(bus: Bus, server: RedisServer) -> asyncio.Task[Sequence[ReceivedMessage]]:
     """Start a task that receives from ``bus``, and return the task once it is blocked in the Redis ``server``."""
     before = server.call("CLIENT", "LIST").count(b"flags=b")
     reader = asyncio.create_task(bus.receive(TOPIC, "g", ENDLESS_WAIT))

@@ -7,7 +7,7 @@ from bot.basics.vocabulary import RepoName
 from bot.findings.stored import list_issue_findings, read_proof
 from bot.lab.runs.lab import USER
 from bot.lab.sandbox import acts
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS
 
 ISSUE = "shop/api#1"
 PYTHON = shlex.quote(sys.executable)
@@ -43,7 +43,7 @@ def script_agent(files, summary=""):
 
 
 def list_deliveries(machine, issue=ISSUE):
-    return RUNNER_DELIVERIES.of(machine.lab.stage.run.bot.state)[machine.lab.issue(issue).at]
+    return PUSHED_COMMITS.of(machine.lab.stage.run.bot.state)[machine.lab.issue(issue).at]
 
 
 def read_last_proof(machine, issue=ISSUE):

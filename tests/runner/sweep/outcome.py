@@ -4,10 +4,10 @@ import re
 from collections import Counter
 
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.joint_runs import find_joined_pull
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
 from bot.state.feature_tables.pull_tests import UNDELIVERED_RESULTS, find_commit_result
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS
 from bot.state.feature_tables.repairs import list_flaw_names
 
 SUMMARY = "I did as asked"
@@ -32,7 +32,7 @@ def describe_work(lab, issue):
     item = lab.issue(issue).at
     [pull] = lab.pulls()[issue]
     run = AGENT_RUNS.of(state)[item]
-    deliveries = RUNNER_DELIVERIES.of(state).get(item, ())
+    deliveries = PUSHED_COMMITS.of(state).get(item, ())
     comments = lab.stage.world.store.comments_on(pull.at)
     return {
         "agent starts": count_agent_starts(lab)[issue],

@@ -23,10 +23,10 @@ from bot.runner_api import runs
 from bot.runner_api.operations import TAKE_JOB
 from bot.state.feature_tables.accounts import get_profile_account
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.state.feature_tables.pin_rehearsals import is_rehearsal_due
 from bot.state.feature_tables.pull_tests import find_pin_stage
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS
 from bot.state.feature_tables.repairs import list_flaw_names
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 from tests.runner.sweep.network import Network
@@ -155,7 +155,7 @@ class WholePath:
         state = self._state
         pulls = [item for item in self._store.issues.values() if item.branch]
         return (
-            sum(map(len, RUNNER_DELIVERIES.of(state).values())) >= deliveries
+            sum(map(len, PUSHED_COMMITS.of(state).values())) >= deliveries
             and all(state.head_commits.get(pull.at) == pull.branch.head for pull in pulls)
             and not any(list_flaw_names(pull.at, state) or is_rehearsal_due(pull.at, state) for pull in pulls)
         )

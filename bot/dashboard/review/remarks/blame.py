@@ -6,7 +6,7 @@ from bot.dashboard.review.changes import DiffFetcher
 from bot.dashboard.review.remarks.unsent import Line
 from bot.features.oversight.review.data import NamedItem, PullReview
 from bot.github.files.patch_lines import list_patch_lines
-from bot.state.feature_tables.deliveries import list_pull_deliveries
+from bot.state.feature_tables.pushed_commits import list_commits_pushed_to_pull
 
 
 async def find_issue_of_line(line: Line, pull: IssueId, review: PullReview, parts: BotParts) -> NamedItem | None:
@@ -15,13 +15,13 @@ async def find_issue_of_line(line: Line, pull: IssueId, review: PullReview, part
     The result is None if that fits several issues, or if the line stays when an issue is dropped: a person
     wrote it, or a repair of the whole pull request. Raises Outage.
     """
-    deliveries = list_pull_deliveries(pull, parts.state)
-    whole_repairs = {delivery.commit for _, delivery in deliveries if delivery.repairs_whole_pull}
+    pushed_commits = list_commits_pushed_to_pull(pull, parts.state)
+    whole_repairs = {pushed.commit for _, pushed in pushed_commits if pushed.repairs_whole_pull}
     issues = {
-        delivery.commit: issue.item
+        pushed.commit: issue.item
         for issue in review.issues
-        for delivery in issue.deliveries
-        if delivery.commit not in whole_repairs
+        for pushed in issue.deliveries
+        if pushed.commit not in whole_repairs
     }
     if line.in_commit_diff:
         return issues.get(line.commit)

@@ -12,9 +12,9 @@ from bot.record.observed import STAND_IN_USER_ID
 from bot.record.text import TextLookup
 from bot.state.feature_tables.adoption import is_stopped_by_operator
 from bot.state.feature_tables.batches import find_accepted_no_change
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.drops import DROPS
 from bot.state.feature_tables.orders import OmissionReason, Order, RepoChange
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS
 from bot.state.model import State
 from bot.state.visibility import may_readers_know, may_show_code
 from bot.work.batches import has_batch_ended, list_unfinished_issues
@@ -141,13 +141,13 @@ def _is_rejected(issue: IssueId, state: State) -> bool:
     """Return whether a person has dropped ``issue``, or has closed its last pull request without a merge."""
     if find_accepted_no_change(issue, state):
         return False
-    pulls = [delivery.pull for delivery in RUNNER_DELIVERIES.of(state).get(issue, ())]
+    pulls = [pushed.pull for pushed in PUSHED_COMMITS.of(state).get(issue, ())]
     return issue in DROPS.of(state) or any(is_dropped(item, state) for item in (issue, *pulls[-1:]))
 
 
 def _read_pushed_digest(issue: IssueId, state: State, get_text: TextLookup) -> str:
-    deliveries = RUNNER_DELIVERIES.of(state).get(issue)
-    proof = read_proof(deliveries[-1], get_text) if deliveries else None
+    pushed_commits = PUSHED_COMMITS.of(state).get(issue)
+    proof = read_proof(pushed_commits[-1], get_text) if pushed_commits else None
     return proof.diff_digest if proof else ""
 
 

@@ -1,5 +1,7 @@
 """Defines the calls that runners make, the facts that these calls produce, and how the facts change the state."""
 
+from msgspec import field
+
 from bot.basics.record import replace
 from bot.basics.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId, TextId
 from bot.features.agents.claims.of_repairs.counting import count_failed_repairs
@@ -27,10 +29,10 @@ from bot.state.feature_tables.attempts import (
 )
 from bot.state.feature_tables.bookings import AttemptBooking, LimitSettings, Usage
 from bot.state.feature_tables.claims import ClaimHolder
-from bot.state.feature_tables.deliveries import Delivery
 from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS, WorkflowDiff
 from bot.state.feature_tables.pull_tests import CommitResult
+from bot.state.feature_tables.pushed_commits import PushedCommit
 from bot.state.feature_tables.run_requests import find_script
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
@@ -106,7 +108,7 @@ class EndCalled(FeatureInbound):
     """The earlier attempts that failed for the same fault of the profile, with their tokens."""
     branch: str = ""
     """The branch of ``pull``, if the issue belongs to a joint run."""
-    delivery: Delivery | None = None
+    pushed: PushedCommit | None = field(name="delivery", default=None)
     result: CommitResult | None = None
     set_up_fault: SetUpFault | None = None
     reply: TextId | None = None

@@ -26,13 +26,13 @@ from bot.features.agents.runs.watcher import LostLeaseWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.job_waits import JOB_WAITS, TOLD_REQUESTS
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS
 from bot.state.feature_tables.merge_tests import MERGE_TEST_REGISTRATIONS, MERGE_TESTS, USER_TESTS
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS
 from bot.state.feature_tables.pull_tests import PULL_TESTS, UNDELIVERED_RESULTS
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 
 AGENT_RUNS_FEATURE = Feature(
@@ -56,7 +56,7 @@ AGENT_RUNS_FEATURE = Feature(
         RUN_REQUESTS,
         JOINT_RUNS,
         JOINT_RUN_MEMBERS,
-        RUNNER_DELIVERIES,
+        PUSHED_COMMITS,
         PULL_TESTS,
         MERGE_TESTS,
         USER_TESTS,

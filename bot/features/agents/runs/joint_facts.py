@@ -1,5 +1,7 @@
 """Defines the facts about joint runs and delivered commits, and how these facts change the state."""
 
+from msgspec import field
+
 from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId, TextId
 from bot.orchestrator.say.log_text import LogDescription
@@ -8,8 +10,8 @@ from bot.record.kind import Fact, kind
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import AGENT_RUNS, MAX_ATTEMPTS_KEPT
 from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, BranchInspection
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS, JointRun, JointRunMember, TogetherChosen
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS, PushedCommit
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 
@@ -55,7 +57,7 @@ class WorkDelivered(Fact):
     """A runner has pushed a commit for the issue ``item``."""
 
     item: IssueId
-    delivery: Delivery
+    pushed: PushedCommit = field(name="delivery")
 
 
 @kind("proof-amended")
@@ -100,26 +102,26 @@ def _fold_member_left(branch: State, fact: MemberLeft, index: Index, now: Instan
 
 
 def _fold_work_delivered(branch: State, fact: WorkDelivered, index: Index, now: Instant) -> None:
-    deliveries = (*RUNNER_DELIVERIES.of(branch).get(fact.item, ()), fact.delivery)
-    kept = deliveries[-MAX_ATTEMPTS_KEPT:]
-    if all(delivery.is_repair for delivery in kept):  # The work itself is never forgotten.
-        kept = (deliveries[0], *kept[1:])
+    pushed_commits = (*PUSHED_COMMITS.of(branch).get(fact.item, ()), fact.pushed)
+    kept = pushed_commits[-MAX_ATTEMPTS_KEPT:]
+    if all(pushed.is_repair for pushed in kept):  # The work itself is never forgotten.
+        kept = (pushed_commits[0], *kept[1:])
     # Nor is a weakening of the tests, or what has ended one.
     kept = tuple(
         row
-        for row in deliveries
+        for row in pushed_commits
         if any(row is other for other in kept) or row.fails_earlier_tests or row.restored_commits or row.starts_over
     )
-    RUNNER_DELIVERIES.put(branch, fact.item, kept, index)
-    if inspection := BRANCH_INSPECTIONS.of(branch).get(fact.delivery.pull):
+    PUSHED_COMMITS.put(branch, fact.item, kept, index)
+    if inspection := BRANCH_INSPECTIONS.of(branch).get(fact.pushed.pull):
         unread = BranchInspection(unreported=inspection.unreported, base_merges=inspection.base_merges)
-        BRANCH_INSPECTIONS.put(branch, fact.delivery.pull, unread, index)
+        BRANCH_INSPECTIONS.put(branch, fact.pushed.pull, unread, index)
 
 
 def _fold_proof_amended(branch: State, fact: ProofAmended, index: Index, now: Instant) -> None:
-    if rows := RUNNER_DELIVERIES.of(branch).get(fact.item):
+    if rows := PUSHED_COMMITS.of(branch).get(fact.item):
         amended = replace(rows[-1], proof=fact.proof, lacks_work=fact.lacks_work)
-        RUNNER_DELIVERIES.put(branch, fact.item, (*rows[:-1], amended), index)
+        PUSHED_COMMITS.put(branch, fact.item, (*rows[:-1], amended), index)
 
 
 FOLDS = (

@@ -163,7 +163,7 @@ def decide_member_start(
 def decide_member_end(
     call: EndCalled, issue: IssueId, pull: IssueId | None, state: State, now: Instant
 ) -> Iterator[Fact]:
-    """Yield the facts that record the delivery and update the joint run when an attempt at ``issue`` ends.
+    """Yield the facts that record the pushed commit and update the joint run when an attempt at ``issue`` ends.
 
     ``pull`` is the pull request that contains the work, or None if the attempt did not succeed.
     """
@@ -173,8 +173,8 @@ def decide_member_end(
         if is_joining:
             yield MemberLeft(issue)
         return
-    if call.delivery:
-        yield WorkDelivered(issue, call.delivery)
+    if call.pushed:
+        yield WorkDelivered(issue, call.pushed)
     removed = REMOVED_WORK.of(state).get(issue)
     if removed and removed.is_released and removed.pull == pull:
         yield WorkRestored(issue, pull)
@@ -185,7 +185,7 @@ def decide_member_end(
         yield MemberChanged(issue, replace(member, pull=pull, branch=branch, needs_retest=False))
         if member.needs_retest:
             yield build_retest_request(pull, str(call.token), state, now)
-    if is_joining or call.delivery:
+    if is_joining or call.pushed:
         yield from request_tests_of_dependents(issue, pull, str(call.token), state, now)
 
 

@@ -1,5 +1,7 @@
 """Defines the calls and facts about pushes whose attempt may not report its success, and how they change the state."""
 
+from msgspec import field
+
 from bot.basics.record import replace
 from bot.basics.vocabulary import DAY, Index, Instant, IssueId
 from bot.features.agents.runs.facts import is_newly_opened
@@ -10,9 +12,9 @@ from bot.record.kind import Fact, kind
 from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS, get_profile_account, get_usage_today
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt, Run, find_attempt
 from bot.state.feature_tables.bookings import Usage
-from bot.state.feature_tables.deliveries import Delivery
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES, PendingPush
 from bot.state.feature_tables.pull_tests import CommitResult
+from bot.state.feature_tables.pushed_commits import PushedCommit
 from bot.state.fold.facts import FactFold
 from bot.state.model import State
 
@@ -24,7 +26,7 @@ class PushCalled(FeatureInbound):
     item: IssueId
     profile: str
     token: Index
-    delivery: Delivery
+    pushed: PushedCommit = field(name="delivery")
     result: CommitResult | None = None
 
 
@@ -97,7 +99,7 @@ def _fold_push_completed(branch: State, fact: PushCompleted, index: Index, now: 
 
 
 def _count_as_success(run: Run, attempt: AgentAttempt, push: PendingPush) -> Run:
-    broke_off = push.delivery is not None and push.delivery.broke_off
+    broke_off = push.pushed is not None and push.pushed.broke_off
     succeeded = replace(attempt, ending=AgentAttemptEnding.PULL_REQUEST, broke_off=broke_off)
     use = Usage(repairs=1) if push.repaired_pull else Usage(attempts=1)
     attempts = tuple(succeeded if other is attempt else other for other in run.attempts)
@@ -108,7 +110,7 @@ FOLDS = (FactFold(PendingPushChanged, _fold_pending_push), FactFold(PushComplete
 LOG_DESCRIPTIONS = (
     LogDescription(
         PushCalled,
-        lambda call, log: f"a runner is about to push {call.delivery.commit[:7]} for {log.format_item(call.item)}",
+        lambda call, log: f"a runner is about to push {call.pushed.commit[:7]} for {log.format_item(call.item)}",
     ),
     LogDescription(
         PushedWorkFound,

@@ -33,10 +33,10 @@ from bot.state.feature_tables.accounts import PROFILES_PLACEHOLDER_ITEM, find_bo
 from bot.state.feature_tables.attempts import AGENT_RUNS, Run
 from bot.state.feature_tables.bookings import AttemptBooking
 from bot.state.feature_tables.claims import CLAIMS, find_closing_pull
-from bot.state.feature_tables.deliveries import Delivery
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, has_state, list_run_members
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES, PendingPush
 from bot.state.feature_tables.pull_tests import UNDELIVERED_RESULTS
+from bot.state.feature_tables.pushed_commits import PushedCommit
 from bot.state.feature_tables.repairs import get_repair_state
 from bot.state.keys import make_item_key
 from bot.state.model import State
@@ -84,19 +84,19 @@ def _decide_announcement(call: PushCalled, state: State) -> Iterator[Fact]:
     booking = find_booking(call.profile, call.token, state)
     if booking is None or booking.item != call.item:
         return
-    yield PendingPushChanged(call.item, _build_push(call.profile, booking, call.delivery, state))
+    yield PendingPushChanged(call.item, _build_push(call.profile, booking, call.pushed, state))
     if call.result:
         yield UndeliveredResultChanged(call.item, call.result)
 
 
-def _build_push(profile: str, booking: AttemptBooking, delivery: Delivery | None, state: State) -> PendingPush:
+def _build_push(profile: str, booking: AttemptBooking, pushed: PushedCommit | None, state: State) -> PendingPush:
     claim = CLAIMS.of(state).get(booking.item)
     repaired_pull = claim.pull if claim and booking.is_repair else None
     return PendingPush(
         profile=profile,
         runner=booking.runner,
         token=booking.token,
-        delivery=delivery,
+        pushed=pushed,
         member=JOINT_RUN_MEMBERS.of(state).get(booking.item),
         repaired_pull=repaired_pull,
         repaired_causes=get_repair_state(repaired_pull, state).handed if repaired_pull else (),
@@ -140,7 +140,7 @@ def _resolve_repair(found: PushedWorkFound, push: PendingPush, situation: Situat
     counted_repairs = AGENT_RUNS.of(situation.known).get(found.item, Run(situation.now)).used.repairs
     repair = replace(repair, handed=push.repaired_causes, attempts=counted_repairs)
     facts: tuple[Fact, ...] = (RepairNoted(found.pull, repair),)
-    if push.delivery and push.delivery.broke_off:
+    if push.pushed and push.pushed.broke_off:
         facts += repairs.keep_requests_open(found.pull, situation.with_facts_applied(facts).known)
     yield repairs.resolve_handed_causes(found.pull, situation.with_facts_applied(facts).known)
 
@@ -163,14 +163,14 @@ def _restore_membership(found: PushedWorkFound, push: PendingPush, situation: Si
 def _deliver_work(found: PushedWorkFound, push: PendingPush, situation: Situation) -> Iterator[Fact]:
     """Yield the facts that store the summary and the test result, and let the issue join its plan's pull request."""
     state = situation.known
-    delivery = push.delivery if found.has_commit else None
+    pushed = push.pushed if found.has_commit else None
     call = EndCalled(
         item=found.item,
         profile=push.profile,
         token=push.token,
         ending=AgentAttemptEnding.PULL_REQUEST,
         branch=found.branch,
-        delivery=delivery and replace(delivery, pull=found.pull),
+        pushed=pushed and replace(pushed, pull=found.pull),
     )
     yield from joint_rules.decide_member_end(call, found.item, found.pull, state, situation.now)
     if result := UNDELIVERED_RESULTS.of(state).get(found.item):

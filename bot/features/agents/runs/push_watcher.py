@@ -78,9 +78,7 @@ class PushWatcher(FeatureWorker):
         branch = get_head_branch_name(fetched, pull) or ""
         if not (push.repaired_pull or is_branch_of_work(branch, issue, push.member)):
             return None
-        has_commit = push.delivery is not None and await self._contains_commit(
-            pull, fetched.head.sha, push.delivery.commit
-        )
+        has_commit = push.pushed is not None and await self._contains_commit(pull, fetched.head.sha, push.pushed.commit)
         is_described = pull in find_closing_items(issue, self._context.state)
         if not has_commit and (push.repaired_pull or not is_described):
             return None

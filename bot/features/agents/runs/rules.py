@@ -294,7 +294,7 @@ def _decide_attempt_end(call: EndCalled, situation: Situation) -> Decision:
     if call.ending is AgentAttemptEnding.VANISHED and push_rules.has_announced_push(booking, state):
         call = replace(call, ending=AgentAttemptEnding.PUSH_FAILED)  # The work had passed.
     ended = build_attempt_ended(call, booking)
-    if ended.pull and not call.delivery and _is_retest_attempt(booking, call.profile, state):
+    if ended.pull and not call.pushed and _is_retest_attempt(booking, call.profile, state):
         ended = replace(ended, only_tested=True)
     claim_decision = _settle_claim(call, ended, booking, situation)
     if call.reply:
@@ -327,8 +327,8 @@ def _settle_claim(call: EndCalled, ended: AttemptEnded, booking: AttemptBooking,
             facts += repairs.uncount_postponed_repair(item, state)
         if call.broke_off and booking.is_repair:
             facts += repairs.keep_requests_open(ended.pull, state)
-        delivery_facts = _decide_pull_delivered(ended.pull, item, claim, situation.with_facts_applied(facts).known)
-        return Decision((*facts, *delivery_facts))
+        push_facts = _decide_pull_delivered(ended.pull, item, claim, situation.with_facts_applied(facts).known)
+        return Decision((*facts, *push_facts))
     if claim is None:
         return Decision((ended,))
     if ended.ending is AgentAttemptEnding.REPLIED and claim.pull:

@@ -8,8 +8,8 @@ from bot.basics.vocabulary import IssueId, ItemState, RepoId
 from bot.features.agents.claims.facts import NOTES
 from bot.features.agents.tools.finished_blockers import find_pull_of_item, is_finished_or_joined
 from bot.runner_api.agent_tools import EarlierWorkEntry
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.joint_runs import find_joined_pull, has_state, list_pull_members
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS, PushedCommit
 from bot.state.visibility import may_show_code
 
 MAX_NOTES_PER_BLOCKER = 10
@@ -48,10 +48,10 @@ async def list_earlier_work(
 
 def list_own_work(caller: Caller, issues: Sequence[IssueId], *, max_chars: int) -> list[EarlierWorkEntry]:
     """Return the summaries of ``issues`` in the open pull request of the first one, and then those of its repairs."""
-    deliveries = RUNNER_DELIVERIES.of(caller.state).get(issues[0])
-    if not deliveries or not has_state(deliveries[-1].pull, ItemState.OPEN, caller.state):
+    pushed_commits = PUSHED_COMMITS.of(caller.state).get(issues[0])
+    if not pushed_commits or not has_state(pushed_commits[-1].pull, ItemState.OPEN, caller.state):
         return []
-    pull = deliveries[-1].pull
+    pull = pushed_commits[-1].pull
     entries = [entry for issue in sorted(issues) for entry in _describe_last_summary(caller, issue, pull)]
     entries += _describe_repairs(caller, issues, pull)
     _cut_longest_texts(entries, max_chars)
@@ -60,31 +60,31 @@ def list_own_work(caller: Caller, issues: Sequence[IssueId], *, max_chars: int) 
 
 def _describe_last_summary(caller: Caller, issue: IssueId, pull: IssueId) -> list[EarlierWorkEntry]:
     """Return an entry with the last summary of the work on ``issue``. It also covers what earlier attempts did."""
-    work = [delivery for delivery in _list_deliveries(caller, [issue], pull) if not delivery.is_repair]
+    work = [pushed for pushed in _list_pushed_commits(caller, [issue], pull) if not pushed.is_repair]
     return [*_describe_summaries(caller, work, "summary", issue)][-1:]
 
 
 def _describe_repairs(caller: Caller, issues: Sequence[IssueId], pull: IssueId) -> Iterator[EarlierWorkEntry]:
     """Yield an entry for each repair of ``pull``. A repair is stored with one issue, but may change the work of any."""
-    deliveries = _list_deliveries(caller, [*issues, *list_pull_members(pull, caller.state)], pull)
-    return _describe_summaries(caller, [delivery for delivery in deliveries if delivery.is_repair], "repair", pull)
+    pushed_commits = _list_pushed_commits(caller, [*issues, *list_pull_members(pull, caller.state)], pull)
+    return _describe_summaries(caller, [pushed for pushed in pushed_commits if pushed.is_repair], "repair", pull)
 
 
-def _list_deliveries(caller: Caller, issues: Iterable[IssueId], pull: IssueId) -> list[Delivery]:
+def _list_pushed_commits(caller: Caller, issues: Iterable[IssueId], pull: IssueId) -> list[PushedCommit]:
     """List what runners have pushed to ``pull`` for ``issues``, the oldest of each issue first."""
     return [
-        delivery
+        pushed
         for issue in dict.fromkeys(issues)
-        for delivery in RUNNER_DELIVERIES.of(caller.state).get(issue, ())
-        if delivery.pull == pull
+        for pushed in PUSHED_COMMITS.of(caller.state).get(issue, ())
+        if pushed.pull == pull
     ]
 
 
 def _describe_summaries(
-    caller: Caller, deliveries: Iterable[Delivery], kind: str, item: IssueId
+    caller: Caller, pushed_commits: Iterable[PushedCommit], kind: str, item: IssueId
 ) -> Iterator[EarlierWorkEntry]:
-    """Yield an entry on ``item`` for each distinct summary of ``deliveries`` that is not erased."""
-    summaries = (caller.get_stored_text(delivery.summary) for delivery in deliveries)
+    """Yield an entry on ``item`` for each distinct summary of ``pushed_commits`` that is not erased."""
+    summaries = (caller.get_stored_text(pushed.summary) for pushed in pushed_commits)
     for summary in dict.fromkeys(filter(None, summaries)):
         passage = AttributedText(summary, by="", origin="agent", readable=True)
         yield {

@@ -16,11 +16,11 @@ from bot.findings.stored import list_issue_findings
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_sequence import compute_merge_sequence
 from bot.state.feature_tables.claims import find_closing_pull
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, find_delivery_item
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull, list_pull_members
 from bot.state.feature_tables.merge_tests import MERGE_TESTS
 from bot.state.feature_tables.merges import find_merge_request
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS, find_item_of_pushed_commits
 from bot.state.feature_tables.repairs import find_issue_for_repair, is_agent_pull
 from bot.work.plan import compute_progress, find_contained_work
 from bot.work.pulls import list_issues_worked_on
@@ -150,7 +150,7 @@ def list_doubtful_issues(pulls: Iterable[IssueId], audience: Audience) -> list[I
         issue
         for pull in pulls
         for issue in list_issues_worked_on(pull, state, with_inferred=True) or [pull]
-        if find_delivery_item(issue, pull, state) in RUNNER_DELIVERIES.of(state) or pull in MERGE_TESTS.of(state)
+        if find_item_of_pushed_commits(issue, pull, state) in PUSHED_COMMITS.of(state) or pull in MERGE_TESTS.of(state)
         if audience.can_see_item(issue)
         if decide_verdict(list_issue_findings(issue, pull, state, audience.words)) is Verdict.WORTH_A_LOOK
     ]

@@ -232,9 +232,9 @@ def _list_decisions(pulls: list[PullReview]) -> list[AgentDecision]:
     rows: dict[tuple[str, str], AgentDecision] = {}
     issues = (issue for pull in pulls for issue in pull.issues)
     for issue in issues:
-        for decision, delivery in map_standing_decisions(issue).items():
+        for decision, pushed in map_standing_decisions(issue).items():
             row = AgentDecision(
-                item=issue.item, commit=delivery.commit, agent_decision=decision, is_from_repair=delivery.repair
+                item=issue.item, commit=pushed.commit, agent_decision=decision, is_from_repair=pushed.repair
             )
             rows.setdefault((issue.item.url, decision), row)
     return list(rows.values())

@@ -56,7 +56,7 @@ class PassConditions(Record):
 
 
 @dataclass(kw_only=True)
-class DeliveryReview:
+class PushedCommitReview:
     """One commit that a runner pushed."""
 
     commit: str
@@ -93,7 +93,7 @@ class IssueReview:
     item: NamedItem
     verdict: WordedVerdict
     criteria: list[str]
-    deliveries: Sequence[DeliveryReview]
+    deliveries: Sequence[PushedCommitReview]
     copy_facts: Sequence[Remark] = ()
     """For a copy: who has changed its source, and which files it leaves out."""
 

@@ -13,7 +13,7 @@ from bot.findings.stored import list_issue_findings, read_proof
 from bot.findings.wording import WordedVerdict
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.branches import goes_into_side_branch
-from bot.state.feature_tables.deliveries import list_pull_deliveries
+from bot.state.feature_tables.pushed_commits import list_commits_pushed_to_pull
 from bot.text.equal_diffs import group_equal, group_repeated
 
 
@@ -46,11 +46,11 @@ def _find_digest(pull: IssueId, head: str, audience: Audience) -> str:
     state = audience.state
     if goes_into_side_branch(pull, state) or not audience.may_read_code(pull.repo):
         return ""
-    newest = dict(list_pull_deliveries(pull, state))
+    newest = dict(list_commits_pushed_to_pull(pull, state))
     for issue in newest:
         if decide_verdict(list_issue_findings(issue, pull, state, audience.words)) is Verdict.WORTH_A_LOOK:
             return ""
-    proofs = (read_proof(delivery, audience.words) for delivery in newest.values() if delivery.commit == head)
+    proofs = (read_proof(pushed, audience.words) for pushed in newest.values() if pushed.commit == head)
     return next((proof.diff_digest for proof in proofs if proof), "")
 
 

@@ -6,11 +6,11 @@ from itertools import takewhile
 from bot.basics.vocabulary import IssueId, Language, TextId
 from bot.features.agents.claims.full_texts import read_full_text
 from bot.features.oversight.review.data import (
-    DeliveryReview,
     IssueReview,
     NamedItem,
     PassConditions,
     PullReview,
+    PushedCommitReview,
     SiblingCommit,
     UnchangedIssue,
     VerdictRow,
@@ -22,9 +22,9 @@ from bot.findings.stored import list_issue_findings, list_judged_commits, read_j
 from bot.findings.wording import WordedVerdict, word_copy_facts, word_review, word_test_facts, word_verdict
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.batches import find_accepted_no_change
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery, find_delivery_item
 from bot.state.feature_tables.merge_tests import list_finished_tests
 from bot.state.feature_tables.pull_tests import CommitResult, find_commit_result
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS, PushedCommit, find_item_of_pushed_commits
 from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.feature_tables.run_requests import find_script
 from bot.text.agent_reports import read_agent_report
@@ -53,16 +53,16 @@ def describe_issue(issue: IssueId, pull: IssueId, audience: Audience, language: 
     state = audience.state
     item = name_item(issue, audience)
     body = read_text(state.items[issue].body, audience)
-    deliveries = RUNNER_DELIVERIES.of(state).get(find_delivery_item(issue, pull, state), ())
-    deliveries = tuple(row for row in deliveries if row.pull == pull)
-    last_start = max((position for position, row in enumerate(deliveries) if not row.is_repair), default=0)
+    pushed_commits = PUSHED_COMMITS.of(state).get(find_item_of_pushed_commits(issue, pull, state), ())
+    pushed_commits = tuple(row for row in pushed_commits if row.pull == pull)
+    last_start = max((position for position, row in enumerate(pushed_commits) if not row.is_repair), default=0)
     # A repair of a person's pull request follows their commits.
     commits = [*takewhile(lambda row: row.is_foreign, list_judged_commits(issue, pull, state, audience.words))]
     rows = []
-    for position, delivery in enumerate(deliveries):
-        judged = read_judged_commit(issue, delivery, state, audience.words)
-        commits = add_commit([] if delivery.starts_over else commits, judged)
-        rows.append(_describe_delivery(delivery, commits, audience, language, is_redone=position < last_start))
+    for position, pushed in enumerate(pushed_commits):
+        judged = read_judged_commit(issue, pushed, state, audience.words)
+        commits = add_commit([] if pushed.starts_over else commits, judged)
+        rows.append(_describe_pushed_commit(pushed, commits, audience, language, is_redone=position < last_start))
     _mark_outdated(rows, is_persons=is_persons_pull(pull, state))
     copies = [row.proof for row in commits if row.overwritten_paths is not None]
     criteria = list_criteria(item.title, read_full_text(issue, body, state, audience.words) or body)
@@ -83,7 +83,7 @@ def _is_share_of_plan(pull: IssueId, issue: IssueId, work: WorkModel) -> bool:
     return any(not is_pull_request(part, work) for part in work.find_child_work_items(issue))
 
 
-def _mark_outdated(rows: Sequence[DeliveryReview], *, is_persons: bool) -> None:
+def _mark_outdated(rows: Sequence[PushedCommitReview], *, is_persons: bool) -> None:
     """Mark what later commits have replaced in ``rows``, which has the oldest first."""
     # In a person's pull request, each summary is only about its own repair.
     with_summary = [row for row in rows if row.agent_summary and not is_persons]
@@ -97,7 +97,7 @@ def _mark_outdated(rows: Sequence[DeliveryReview], *, is_persons: bool) -> None:
         row.has_outdated_review = True
 
 
-def map_standing_decisions(issue: IssueReview) -> dict[str, DeliveryReview]:
+def map_standing_decisions(issue: IssueReview) -> dict[str, PushedCommitReview]:
     """Map each decision that holds for the work as it is now to the first commit that has reported it."""
     standing = (words for row in issue.deliveries if not row.has_outdated_decisions for words in row.agent_decisions)
     return {words: next(row for row in issue.deliveries if words in row.agent_decisions) for words in standing}
@@ -134,24 +134,24 @@ def describe_needless_issues(plan: IssueId, audience: Audience) -> dict[IssueId,
     }
 
 
-def _describe_delivery(
-    delivery: Delivery, commits: list[JudgedCommit], audience: Audience, language: Language, *, is_redone: bool
-) -> DeliveryReview:
-    """Describe ``delivery``, which is the last of ``commits``."""
-    report = read_agent_report(read_text(delivery.summary, audience))
+def _describe_pushed_commit(
+    pushed: PushedCommit, commits: list[JudgedCommit], audience: Audience, language: Language, *, is_redone: bool
+) -> PushedCommitReview:
+    """Describe ``pushed``, which is the last of ``commits``."""
+    report = read_agent_report(read_text(pushed.summary, audience))
     judged = commits[-1]
-    commands = read_text(delivery.tests, audience).splitlines()
+    commands = read_text(pushed.tests, audience).splitlines()
     passed, with_old_failures = split_checking_commands(commands, judged)
-    return DeliveryReview(
-        commit=delivery.commit,
+    return PushedCommitReview(
+        commit=pushed.commit,
         agent_summary=report.summary,
         agent_decisions=list(report.decisions),
         tests_passed=passed,
         tests_with_old_failures=with_old_failures,
         tests_caveat=word_test_limitation(commits, language),
         results=word_command_results(commands, commits, language),
-        tested=describe_test_result(find_commit_result(delivery.pull, delivery.commit, audience.state), audience),
-        repair=delivery.is_repair,
+        tested=describe_test_result(find_commit_result(pushed.pull, pushed.commit, audience.state), audience),
+        repair=pushed.is_repair,
         broke_off=judged.broke_off,
         redone=is_redone,
         proof=judged.proof,

@@ -64,9 +64,9 @@ from bot.record.message import Message, MistakeNoted
 from bot.record.text import TextLookup
 from bot.state.cycles import ItemPath
 from bot.state.feature_tables.branches import is_on_side_branch
-from bot.state.feature_tables.deliveries import list_pull_deliveries
 from bot.state.feature_tables.merge_tests import MERGE_TEST_REGISTRATIONS, list_finished_tests
 from bot.state.feature_tables.merges import MergeCause, MergeStage, RequestedPull, find_merge_request
+from bot.state.feature_tables.pushed_commits import list_commits_pushed_to_pull
 from bot.state.views import get_issue_ref
 from bot.text.mentions import ItemMention
 from bot.text.templates import Markdown, MessageTemplates
@@ -168,7 +168,7 @@ async def _may_request_test(
 async def _read_proofs(pull: IssueId, asked: GatherRequest, asking: GatherSources) -> TextLookup:
     state = asked.state
     proofs = [test.proof for test in list_finished_tests(pull, state)]
-    proofs += (delivery.proof for _, delivery in list_pull_deliveries(pull, state))
+    proofs += (pushed.proof for _, pushed in list_commits_pushed_to_pull(pull, state))
     request = TextRequest(tuple(filter(None, proofs)), (), get_thread_grammar(state, asked.app, None))
     return (await asking.read_texts(request)).contents.get
 

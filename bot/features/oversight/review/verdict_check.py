@@ -20,9 +20,9 @@ from bot.record.detail import CheckKept
 from bot.record.inbound import Inbound
 from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, is_head_unread
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, list_pull_deliveries
 from bot.state.feature_tables.merge_tests import MERGE_TESTS
 from bot.state.feature_tables.pull_tests import PULL_TESTS
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS, list_commits_pushed_to_pull
 from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.maintained_aspects import MaintainedAspect
 from bot.state.model import State
@@ -34,7 +34,7 @@ def build_verdict_check(pull: IssueId, audience: Audience) -> CheckRun | None:
     """Return the check for the head of a runner's open pull request, or ``None`` if none is to be written now."""
     state = audience.state
     head = state.head_commits.get(pull)
-    if not (head and list_pull_deliveries(pull, state) and is_adopted(pull.repo, state)):
+    if not (head and list_commits_pushed_to_pull(pull, state) and is_adopted(pull.repo, state)):
         return None
     # A commit status cannot be neutral. Only the inspection of a branch shows whose work and commits it has.
     if audience.uses_commit_statuses or is_head_unread(pull, head, state):
@@ -71,8 +71,8 @@ def _list_pulls_with_changed_work(before: State, after: State) -> Iterator[Issue
         if pull in BRANCH_INSPECTIONS.of(after):
             yield pull
     for state in (before, after):
-        for issue in RUNNER_DELIVERIES.find_changed_keys(before, after):
-            yield from (delivery.pull for delivery in RUNNER_DELIVERIES.of(state).get(issue, ()))
+        for issue in PUSHED_COMMITS.find_changed_keys(before, after):
+            yield from (pushed.pull for pushed in PUSHED_COMMITS.of(state).get(issue, ()))
         for issue in REMOVED_WORK.find_changed_keys(before, after):
             if removed := REMOVED_WORK.of(state).get(issue):
                 yield removed.pull

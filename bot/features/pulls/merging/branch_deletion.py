@@ -28,8 +28,8 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.action import Action
 from bot.record.inbound import Inbound
 from bot.record.kind import kind
-from bot.state.feature_tables.deliveries import list_pull_deliveries
 from bot.state.feature_tables.joint_runs import has_state
+from bot.state.feature_tables.pushed_commits import list_commits_pushed_to_pull
 
 _DELETE_MUTATION = (
     "mutation($repository:ID!,$name:GitRefname!,$commit:GitObjectID!){updateRefs(input:{repositoryId:$repository,"
@@ -52,14 +52,14 @@ def delete_merged_branches(inbound: Inbound, situation: Situation, changes: Deci
     for pull in sorted(changes.faces):
         was_merged = has_state(pull, ItemState.MERGED, changes.before)
         is_merged = has_state(pull, ItemState.MERGED, changes.after)
-        if is_merged and not was_merged and list_pull_deliveries(pull, changes.after):
+        if is_merged and not was_merged and list_commits_pushed_to_pull(pull, changes.after):
             yield DeleteMergedBranch(pull)
 
 
 def _attach_runner_commits(task: WriteTask, action: DeleteMergedBranch, audience: Audience) -> WriteTask:
     """Return ``task`` with the commits that runners have pushed, unless the deletion was turned off since."""
     state = audience.state
-    commits = frozenset(delivery.commit for _, delivery in list_pull_deliveries(action.item, state))
+    commits = frozenset(pushed.commit for _, pushed in list_commits_pushed_to_pull(action.item, state))
     return replace(task, plan=commits) if state.policy.delete_branches else task
 
 

@@ -4,8 +4,8 @@ import re
 
 from bot.basics.vocabulary import IssueId, RepoName
 from bot.github.port import Call
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS
 from bot.state.model import State
 
 _REPOSITORY_PATH = re.compile(r"/repos/(?P<owner>[^/]+)/(?P<name>[^/]+)/(?P<rest>.+)")
@@ -29,9 +29,7 @@ def find_repository_of_item_change(call: Call) -> RepoName | None:
 def list_own_changes(state: State) -> set[tuple[IssueId, str]]:
     """List pull requests, with each commit that a runner pushed to them, and with ``merged`` if ecos merged them."""
     pushes = {
-        (delivery.pull, delivery.commit)
-        for deliveries in RUNNER_DELIVERIES.of(state).values()
-        for delivery in deliveries
+        (delivery.pull, delivery.commit) for deliveries in PUSHED_COMMITS.of(state).values() for delivery in deliveries
     }
     merges = {
         (requested.pull, requested.stage.value)

@@ -44,8 +44,8 @@ from bot.orchestrator.sync.survey import has_same_listed_fields
 from bot.record.inbound import RepositorySnapshot
 from bot.record.payload import WebhookDeliveriesReconciled
 from bot.record.policy import is_selected
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.merges import MERGE_REQUESTS
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS
 from bot.state.imports import SCANS
 from bot.state.pending import is_beyond_clock_skew
 
@@ -468,7 +468,7 @@ class Poller(FeatureWorker):
     async def _poll_after_own_changes(self) -> None:
         """Have a repository read at once when a runner has pushed to it, or ecos has merged in it."""
         context = self._context
-        changed = context.watch_state(RUNNER_DELIVERIES.of)
+        changed = context.watch_state(PUSHED_COMMITS.of)
         context.watch_state(MERGE_REQUESTS.of, changed)
         own_changes = list_own_changes(context.state)
         while True:

@@ -24,7 +24,7 @@ from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
 from bot.runner.prompts.task import format_block_quote
-from bot.runner.publishing.delivery import sanitize_text
+from bot.runner.publishing.pushed_work import sanitize_text
 from bot.runner.saved_reviews import SavedReviews, WorkBeforeMend
 from bot.runner_api.agent_tools import ContextReport
 from bot.text.agent_reports import (

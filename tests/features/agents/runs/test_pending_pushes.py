@@ -9,7 +9,7 @@ from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
 from bot.state.feature_tables.accounts import get_profile_account
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS
 from bot.state.feature_tables.repairs import list_flaw_names
 from tests.features.agents.runs.joint_harness import API, JointHarness, get_short_item_name
 from tests.features.agents.runs.run_harness import PROFILE, WAZAA, RunHarness
@@ -75,7 +75,7 @@ def test_failed_repair_answers_its_request_only_if_it_was_finished_and_is_on_the
     announce_and_fail(harness, job, commit, broke_off=broke_off)
     harness.settle()
 
-    assert len(RUNNER_DELIVERIES.of(harness.state)[harness.get_item_id(harness.issue)]) == 1 + has_arrived
+    assert len(PUSHED_COMMITS.of(harness.state)[harness.get_item_id(harness.issue)]) == 1 + has_arrived
     assert bool(list_flaw_names(pull, harness.state)) == (broke_off or not has_arrived)
 
 

@@ -14,10 +14,10 @@ from bot.state.feature_tables.accounts import get_profile_account
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.bookings import Usage
 from bot.state.feature_tables.claims import CLAIMS, Claim
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.joint_runs import JointRunMember
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES, PendingPush
 from bot.state.feature_tables.pull_tests import UNDELIVERED_RESULTS, CommitResult, find_commit_result
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS, PushedCommit
 from bot.state.feature_tables.repairs import REPAIRS, list_open_repair_requests
 from tests.features.agents.runs.booking_harness import (
     LASTING,
@@ -44,7 +44,7 @@ from tests.state.harness import (
 )
 
 RESULT = CommitResult("head", "base", PROFILE)
-ANNOUNCEMENT = PushCalled(ISSUE, PROFILE, TOKEN, Delivery(ISSUE, "head"), RESULT)
+ANNOUNCEMENT = PushCalled(ISSUE, PROFILE, TOKEN, PushedCommit(ISSUE, "head"), RESULT)
 FOUND = PushedWorkFound(ISSUE, TOKEN, PULL, "", has_commit=True)
 VANISHED = EndCalled(ISSUE, PROFILE, TOKEN, Ending.VANISHED)
 NEXT_ATTEMPT = build_account_row(profile="other", running=(book(token=11),))
@@ -99,7 +99,7 @@ def test_work_that_is_found_counts_as_a_success_and_has_its_proof_only_with_its_
     account = get_profile_account(PROFILE, state)
     assert (run.attempts[0].ending, run.pull, run.used, run.total) == ("pull-request", PULL, Usage(1), Usage(1))
     assert (account.today, account.opened, account.backoffs) == (Usage(1), 1, ())
-    assert RUNNER_DELIVERIES.of(state).get(ISSUE) == ((Delivery(PULL, "head"),) if has_commit else None)
+    assert PUSHED_COMMITS.of(state).get(ISSUE) == ((PushedCommit(PULL, "head"),) if has_commit else None)
     assert find_commit_result(PULL, "head", state) == RESULT
 
 
@@ -136,7 +136,7 @@ def test_repair_that_is_found_uses_a_turn_and_answers_its_request_only_if_it_was
     state = add_pull_to_repair(build_running_state(book(is_repair=True)))
     handed = replace(REPAIRS.of(state)[PULL], handed=("asked",))
     state = add_rows(state, (REPAIRS, PULL, handed), (CLAIMS, ISSUE, Claim(SLOT, TOKEN, LASTING, NOW, pull=PULL)))
-    announcement = replace(ANNOUNCEMENT, delivery=Delivery(ISSUE, "head", is_repair=True, broke_off=broke_off))
+    announcement = replace(ANNOUNCEMENT, pushed=PushedCommit(ISSUE, "head", is_repair=True, broke_off=broke_off))
 
     state = decide(state, announcement, VANISHED, FOUND)
 

@@ -15,9 +15,9 @@ from bot.runner_api import runs
 from bot.state.feature_tables.accounts import get_profile_account
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import ClaimHolder
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, list_needed_pulls, list_pull_members
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS
 from bot.work.merge_dependencies import (
     find_merge_dependencies,
 )
@@ -76,7 +76,7 @@ def test_issue_starts_once_its_blocker_is_committed_to_the_joint_pull_request(po
     crew.settle()
     assert crew.standing(third) == "in review"
     assert get_profile_account(PROFILE, crew.state).opened == 2
-    (delivery,) = RUNNER_DELIVERIES.of(crew.state)[crew.get_item_id(third)]
+    (delivery,) = PUSHED_COMMITS.of(crew.state)[crew.get_item_id(third)]
     assert (delivery.pull, delivery.is_repair) == (crew.get_item_id(web), False)
     assert crew.next().job is None
 
@@ -300,7 +300,7 @@ def test_a_conflict_with_the_base_starts_one_repair_of_the_joint_pull_request():
 def test_deleting_an_issue_erases_the_agents_summary_and_test_report():
     crew = JointHarness()
     crew.join(crew.job())
-    (delivery,) = RUNNER_DELIVERIES.of(crew.state)[crew.get_item_id(crew.issue)]
+    (delivery,) = PUSHED_COMMITS.of(crew.state)[crew.get_item_id(crew.issue)]
     texts = (delivery.summary, delivery.tests)
     assert all(map(crew.history.get_text, texts))
     crew.act_and_settle(acts.DeleteIssue, "anna", crew.issue)

@@ -29,8 +29,8 @@ from bot.record.proof import (
 from bot.runner_api.runs import PushedWork
 from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, BranchInspection
 from bot.state.feature_tables.ci_runs import CI_RUNS
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS, PushedCommit
 from bot.state.feature_tables.removed_work import REMOVED_WORK, RemovedWork
 from bot.state.keys import make_item_key
 from bot.state.model import WrittenAspect
@@ -53,11 +53,11 @@ from tests.state.harness import (
 SOUND = CommitProof(EarlierTestsCheck(EarlierTestsOutcome.NOT_NEEDED))
 FAILED = EarlierTestsCheck(EarlierTestsOutcome.FAIL, ("test_tax",), ("test_a.py",), changed_places=("test_a.py:7",))
 TEXTS = {"sound": encode_document(SOUND).decode(), "weakened": encode_document(CommitProof(FAILED)).decode()}
-WORK = (RUNNER_DELIVERIES, ISSUE, (Delivery(PULL, "work", tests="tests", proof="sound"),))
+WORK = (PUSHED_COMMITS, ISSUE, (PushedCommit(PULL, "work", tests="tests", proof="sound"),))
 WEAKENING = (
-    RUNNER_DELIVERIES,
+    PUSHED_COMMITS,
     OTHER_ISSUE,
-    (Delivery(PULL, "head", tests="tests", proof="weakened", fails_earlier_tests=True),),
+    (PushedCommit(PULL, "head", tests="tests", proof="weakened", fails_earlier_tests=True),),
 )
 MOVED_PIN = (PULL_TESTS, PULL, PullTests((CommitResult("head", "base", "coder", moved_from="work"),)))
 

@@ -10,7 +10,7 @@ from bot.github.writes.task import TimedOutcome, WritePostponed, WriteTask
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.record.inbound import ItemPollDue
 from bot.record.policy import Policy
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS, PushedCommit
 from tests.features.pulls.merging.canned_harness import HEAD, NEW, TIP, CannedDesk, format_time, show_branch, show_pull
 from tests.features.pulls.merging.judge_harness import ISSUE, LIB, NOW, list_rows
 
@@ -33,7 +33,7 @@ def make_desk(answers=(), *, is_on=True, is_by_runner=True):
     desk = CannedDesk(answers=usual | dict(answers))
     desk.state.policy = Policy(delete_branches=is_on)
     if is_by_runner:
-        desk.put(RUNNER_DELIVERIES, ISSUE, (Delivery(LIB, HEAD),))
+        desk.put(PUSHED_COMMITS, ISSUE, (PushedCommit(LIB, HEAD),))
     return desk
 
 

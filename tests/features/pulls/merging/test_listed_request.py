@@ -19,10 +19,10 @@ from bot.record.snapshots import Actor
 from bot.state.feature_tables.agents import AGENTS
 from bot.state.feature_tables.attempts import AGENT_RUNS, Run
 from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, BranchInspection
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.drops import DROPS, DropStage, IssueDrop
 from bot.state.feature_tables.merge_tests import UncheckedCommand
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS, PushedCommit
 from bot.state.feature_tables.removed_work import REMOVED_WORK, RemovedWork
 from bot.state.feature_tables.standing_back import RIVAL, SINGLE_ROW_KEY, RivalInstallation
 from tests.api.caller_harness import RecordingCalls
@@ -154,7 +154,7 @@ def test_command_without_ci_asks_for_the_plan_again_and_repeats_no_option_that_s
 
 def test_head_of_a_runners_work_holds_its_merge_until_ecos_has_read_it():
     desk = CannedDesk()
-    desk.put(RUNNER_DELIVERIES, ISSUE, (Delivery(LIB, HEAD),))
+    desk.put(PUSHED_COMMITS, ISSUE, (PushedCommit(LIB, HEAD),))
     desk.put(AGENT_RUNS, ISSUE, Run(NOW, pull=LIB))
     assert desk.judge() == wait("branch-unread")
 

@@ -21,7 +21,6 @@ from bot.record.inbound import Inbound
 from bot.record.kind import kind
 from bot.state.feature_tables.branches import BRANCHES, find_base, is_same_base
 from bot.state.feature_tables.consent import REQUEST_WAITS
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.merge_tests import (
     HEAD_TEST_REQUESTS,
     MERGE_TESTS,
@@ -30,6 +29,7 @@ from bot.state.feature_tables.merge_tests import (
 )
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage
 from bot.state.feature_tables.pull_tests import PULL_TESTS
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS
 from bot.state.feature_tables.repairs import REPAIRS, RepairReason, get_repair_state
 from bot.state.maintained_aspects import MaintainedAspect
 from bot.state.model import State
@@ -137,8 +137,8 @@ def list_check_refreshes(inbound: Inbound, situation: Situation, changes: Decisi
     for table in (HEAD_TEST_REQUESTS, MERGE_TESTS, PULL_TESTS, REQUEST_WAITS):
         pulls.update(table.find_changed_keys(before, after))
     pulls.update(_list_pulls_with_changed_base_or_conflict(before, after))
-    for issue in RUNNER_DELIVERIES.find_changed_keys(before, after):
-        pulls.update(delivery.pull for delivery in RUNNER_DELIVERIES.of(after).get(issue, ())[-1:])
+    for issue in PUSHED_COMMITS.find_changed_keys(before, after):
+        pulls.update(pushed.pull for pushed in PUSHED_COMMITS.of(after).get(issue, ())[-1:])
     for pull in sorted(pulls):
         test_request = HEAD_TEST_REQUESTS.of(after).get(pull)
         # A decision about an issue may not have read its pull request.

@@ -19,9 +19,9 @@ from bot.state.feature_tables.branch_inspections import (
     get_branch_inspection,
     map_delivered_work,
 )
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.merges import MERGE_REQUESTS
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS
 from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
@@ -48,7 +48,7 @@ class BranchWatcher(FeatureWorker):
 
     async def run(self) -> None:
         context = self._context
-        changed = context.watch_state(lambda state: state if RUNNER_DELIVERIES.of(state) else None)
+        changed = context.watch_state(lambda state: state if PUSHED_COMMITS.of(state) else None)
         context.watch_state(lambda _: context.is_upgrading, changed)
         retries: dict[_DueRead, _Retry] = {}
         while True:

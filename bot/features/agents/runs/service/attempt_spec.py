@@ -7,8 +7,8 @@ from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.runs.fallbacks import has_fallback
-from bot.features.agents.runs.service.deliveries import list_commits_to_judge
 from bot.features.agents.runs.service.joint_selection import describe_joint_run
+from bot.features.agents.runs.service.pushed_commits import list_commits_to_judge
 from bot.features.agents.runs.service.questions import get_item_language
 from bot.features.agents.runs.service.units import compute_remaining
 from bot.findings.foreign_commits import list_runner_commits
@@ -160,15 +160,15 @@ def _list_commits_before_plan(
 
 def _describe_earlier_push(caller: Caller, booking: AttemptBooking) -> types.EarlierPush | None:
     push = PENDING_PUSHES.of(caller.state).get(booking.item)
-    delivery = push.delivery if push else None
-    if delivery is None or delivery.is_repair != booking.is_repair:
+    pushed = push.pushed if push else None
+    if pushed is None or pushed.is_repair != booking.is_repair:
         return None
-    summary = caller.get_stored_text(delivery.summary) if delivery.summary else None
+    summary = caller.get_stored_text(pushed.summary) if pushed.summary else None
     return types.EarlierPush(
-        commit=delivery.commit,
+        commit=pushed.commit,
         summary=summary or "",
-        broke_off=delivery.broke_off,
-        proof=read_proof(delivery, caller.get_stored_text),
+        broke_off=pushed.broke_off,
+        proof=read_proof(pushed, caller.get_stored_text),
     )
 
 

@@ -29,7 +29,6 @@ from bot.features.agents.runs.service.agent_callers import (
     validate_profile_name,
 )
 from bot.features.agents.runs.service.commit_results import build_commit_result
-from bot.features.agents.runs.service.deliveries import build_amended_proof, build_delivery
 from bot.features.agents.runs.service.interruptions import (
     explain_publishing_delay,
     find_interruption,
@@ -39,6 +38,7 @@ from bot.features.agents.runs.service.jobs.leasing import JobService
 from bot.features.agents.runs.service.known_runners import TIME_TO_CONNECT, RunnerSighting
 from bot.features.agents.runs.service.late_remarks import LATE_REMARK_MESSAGE, has_late_remark
 from bot.features.agents.runs.service.pull_lookups import fetch_pull_branch
+from bot.features.agents.runs.service.pushed_commits import build_amended_proof, build_pushed_commit
 from bot.features.agents.runs.service.questions import build_question_texts
 from bot.features.agents.runs.service.reports import Report, ReportStore
 from bot.features.agents.runs.service.siblings import list_private_dependencies, list_siblings
@@ -340,11 +340,11 @@ class RunService:
         self, caller: Caller, booking: AttemptBooking, work: types.PushedWork, params: types.Beat
     ) -> None:
         """Record the work that an attempt is about to push, with its test result. Raises Outage."""
-        delivery, texts = build_delivery(
+        pushed, texts = build_pushed_commit(
             self._calls, caller, booking, work, pull=booking.item, broke_off=params.broke_off
         )
         result, result_texts = build_commit_result(self._calls, caller, booking.item, params.passed)
-        call = PushCalled(booking.item, caller.holder.agent, booking.token, delivery, result)
+        call = PushCalled(booking.item, caller.holder.agent, booking.token, pushed, result)
         await self._runner_calls.submit(call, *texts, *result_texts)
 
     async def _find_stop_for_competing_pull(
@@ -407,7 +407,7 @@ class RunService:
         )
         call, fault_texts = self._add_set_up_fault(call, params.failed_command)
         call, diff_texts = workflows.add_workflow_diff(self._calls, call, params.workflow_diff)
-        call, delivered_texts = self._add_delivery(caller, call, booking, params.delivered)
+        call, delivered_texts = self._add_pushed_commit(caller, call, booking, params.delivered)
         self._broadcast_report(Report(item, call.token, call.time, call.cost, params.output))
         ended = rules.build_attempt_ended(call, booking)
         need = rules.find_need_after_attempt(ended, booking, caller.state, caller.ports.now())
@@ -465,7 +465,7 @@ class RunService:
         fault = SetUpFault(command.id, unreadable.id)
         return replace(call, set_up_fault=fault), [command, unreadable]
 
-    def _add_delivery(
+    def _add_pushed_commit(
         self, caller: Caller, call: EndCalled, booking: AttemptBooking, delivered: types.PushedWork | None
     ) -> tuple[EndCalled, list[Text]]:
         """Return ``call`` extended by what the runner pushed, and the texts that must be stored with it.
@@ -474,12 +474,12 @@ class RunService:
         """
         if delivered is None or call.pull is None or call.ending is not AgentAttemptEnding.PULL_REQUEST:
             return call, []
-        delivery, texts = build_delivery(
+        pushed, texts = build_pushed_commit(
             self._calls, caller, booking, delivered, pull=call.pull, broke_off=call.broke_off
         )
         # The name of any other branch has words of the issue's title, which must stay erasable.
         branch = delivered.branch if call.item in JOINT_RUN_MEMBERS.of(caller.state) else ""
-        return replace(call, delivery=delivery, branch=branch), texts
+        return replace(call, pushed=pushed, branch=branch), texts
 
     async def record_base_result(self, caller: Caller, params: types.BaseReport) -> bool:
         """Record whether the base branch of a repository in backoff passed, and return whether the backoff

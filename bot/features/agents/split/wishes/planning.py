@@ -22,7 +22,7 @@ from bot.features.plans.drafts.writers.draft_writer import NoDraft
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.deliveries import list_standing_deliveries
+from bot.state.feature_tables.pushed_commits import list_standing_commits
 from bot.state.feature_tables.wishes import Wish, WishStage
 from bot.state.own_texts import read_words_for_agent
 from bot.state.visibility import may_show_code
@@ -59,8 +59,8 @@ async def add_issues_at_work(brief: Brief, wish: Wish, lookups: SplitLookups, au
         pull = find_pull_for_wish(issue, state)
         shows_code = may_show_code(state, issue.repo, brief.target.repo)
         shown_pull = pull if shows_code and brief.reads_code else None
-        deliveries = list_standing_deliveries(issue, shown_pull, state) if shown_pull else []
-        summaries = filter(None, (lookups.get_stored_text(delivery.summary) for delivery in reversed(deliveries)))
+        pushed_commits = list_standing_commits(issue, shown_pull, state) if shown_pull else []
+        summaries = filter(None, (lookups.get_stored_text(pushed.summary) for pushed in reversed(pushed_commits)))
         unfinished = "begun" if issue in AGENT_RUNS.of(state) else "not begun"
         row = IssueAtWork(
             id=issue,

@@ -16,11 +16,11 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.clients import PROFILE_FAULTS
 from bot.state.feature_tables.accounts import get_profile_account
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.deliveries import list_pull_deliveries
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage, find_merge_request
 from bot.state.feature_tables.pull_tests import get_pull_tests
+from bot.state.feature_tables.pushed_commits import list_commits_pushed_to_pull
 from bot.state.feature_tables.repairs import is_agent_pull
 from bot.state.model import State
 from bot.work.stops import has_own_stop
@@ -132,7 +132,7 @@ def _convert_review(entry: Entry, state: State) -> Event | None:
 
 def _has_new_work_of_agent(pull: IssueId, state: State) -> bool:
     """Return whether ``pull`` is an agent's, or is a person's and ends with a repair."""
-    commits = (delivery.commit for _, delivery in list_pull_deliveries(pull, state))
+    commits = (pushed.commit for _, pushed in list_commits_pushed_to_pull(pull, state))
     return is_agent_pull(pull, state) or state.head_commits.get(pull, "") in commits
 
 

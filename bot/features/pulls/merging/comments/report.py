@@ -146,14 +146,14 @@ def _wait_for_any(recipients: Sequence[Recipient], comment: ThreadComment) -> _W
 
 
 def _judge_comments(comments: Sequence[ThreadComment], thread: Thread, state: State) -> Iterator[JudgedComment]:
-    deliveries = [map_delivered_versions(recipient.issue, state) for recipient in thread.recipients]
+    pushed_commits = [map_delivered_versions(recipient.issue, state) for recipient in thread.recipients]
     for comment in comments:
         waits = [*_list_waits(comment, thread, state)]
         is_sent = bool(waits) and all(wait.is_sent for wait in waits)
         addresses = dict.fromkeys(item for wait in waits for item in wait.send_to)
         send_to = tuple(item for item in addresses if not ignores_feedback(item, state))
         version = comment.version
-        tokens = sorted(delivered[version][0].token for delivered in deliveries if version in delivered)
+        tokens = sorted(delivered[version][0].token for delivered in pushed_commits if version in delivered)
         text = strip_hidden_text(comment.body).strip()
         yield JudgedComment(
             thread=thread.item,

@@ -23,8 +23,8 @@ from bot.record.proof import (
     SuiteCounts,
 )
 from bot.record.snapshots import Branches
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.merge_tests import MERGE_TESTS, HeadTestRequest, MergedFiles, MergeTest, MergeTestOutcome
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS, PushedCommit
 from tests.state.harness import API, DOCS, ISSUE, NOW, PULL, WEB, build_state
 
 
@@ -128,8 +128,8 @@ def test_verdict_after_a_repair_covers_the_commits_of_the_person_as_far_as_they_
     }
     files = (MergedFiles(API, ("base", "by hand")),)
     test = MergeTest(MergeTestOutcome.FAILED, files, proof="own", judges_foreign_commits=True)
-    repair = Delivery(PULL, "mended", tests="tests", is_repair=True, proof="repair")
-    state = build_state((MERGE_TESTS, PULL, (test,)), (RUNNER_DELIVERIES, ISSUE, (repair,)))
+    repair = PushedCommit(PULL, "mended", tests="tests", is_repair=True, proof="repair")
+    state = build_state((MERGE_TESTS, PULL, (test,)), (PUSHED_COMMITS, ISSUE, (repair,)))
     get_text = {name: encode_document(proof).decode() for name, proof in proofs.items()}.get
 
     findings = list_issue_findings(ISSUE, PULL, state, get_text, "mended")
@@ -154,8 +154,8 @@ def test_program_is_no_longer_missed_once_a_test_of_the_head_has_found_it(change
     check = EarlierTestsCheck(EarlierTestsOutcome.PASS, changed_files=changed_tests)
     proofs = {"pushed": CommitProof(check, comparison=LACKS_HUGO), "tested": CommitProof(comparison=newer)}
     test = MergeTest(MergeTestOutcome.PASSED, (MergedFiles(API, ("base", head)),), proof="tested")
-    delivery = Delivery(PULL, "work", tests="tests", proof="pushed")
-    state = build_state((MERGE_TESTS, PULL, (test,)), (RUNNER_DELIVERIES, ISSUE, (delivery,)))
+    delivery = PushedCommit(PULL, "work", tests="tests", proof="pushed")
+    state = build_state((MERGE_TESTS, PULL, (test,)), (PUSHED_COMMITS, ISSUE, (delivery,)))
     get_text = {name: encode_document(proof).decode() for name, proof in proofs.items()}.get
 
     finding = list_issue_findings(ISSUE, PULL, state, get_text, "work")[0]

@@ -19,10 +19,10 @@ from bot.orchestrator.jobs.job import Job, JobView
 from bot.orchestrator.jobs.pull_jobs import describe_pull_job
 from bot.runner_api.verdicts import VerdictJob
 from bot.state.feature_tables.branch_inspections import get_branch_inspection
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.merge_tests import find_test_with_proof
 from bot.state.feature_tables.merges import is_awaiting_merge
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS
 from bot.state.feature_tables.repairs import is_agent_pull, name_pull_maker
 from bot.state.feature_tables.replies import list_standing_replies
 from bot.state.repo_settings import resolve_settings
@@ -39,7 +39,7 @@ class VerdictJobs(JobKind[None]):
         # A runner that pushes is about to edit a description, and of two edits at once GitHub keeps only one.
         busy_repos = {issue.repo for issue in PENDING_PUSHES.of(state) if has_running_attempt(issue, state)}
         pulls = {
-            row.pull for rows in RUNNER_DELIVERIES.of(state).values() for row in rows if row.pull in state.head_commits
+            row.pull for rows in PUSHED_COMMITS.of(state).values() for row in rows if row.pull in state.head_commits
         }
         for pull in sorted(pulls):
             if not is_agent_pull(pull, state) or pull.repo in busy_repos or is_awaiting_merge(pull, state):

@@ -12,14 +12,14 @@ from bot.record.text import Text
 from bot.runner_api.runs import AttemptSpec, PushedWork
 from bot.state.feature_tables.attempts import AGENT_RUNS, find_attempt
 from bot.state.feature_tables.bookings import AttemptBooking
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery, map_weakening_commits
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS, PushedCommit, map_weakening_commits
 from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.feature_tables.repairs import is_repair_for_whole_pull
 
 
-def build_delivery(
+def build_pushed_commit(
     calls: Calls, caller: Caller, booking: AttemptBooking, work: PushedWork, *, pull: IssueId, broke_off: bool
-) -> tuple[Delivery, list[Text]]:
+) -> tuple[PushedCommit, list[Text]]:
     """Return the record of ``work``, and the texts that must be stored with it."""
     issue = booking.item
     proof = clean_proof(work.proof) if work.proof else None
@@ -32,9 +32,9 @@ def build_delivery(
     )
     restored = proof.earlier_tests.restored_commits if proof and proof.earlier_tests else ()
     # Only known commits go into the log, from which nothing can be erased.
-    known = (row.commit for rows in RUNNER_DELIVERIES.of(caller.state).values() for row in rows)
+    known = (row.commit for rows in PUSHED_COMMITS.of(caller.state).values() for row in rows)
     attempt = find_attempt(AGENT_RUNS.of(caller.state).get(issue), caller.holder.agent, booking.token)
-    delivery = Delivery(
+    pushed = PushedCommit(
         pull=pull,
         commit=work.commit,
         summary=summary.id if summary else None,
@@ -52,15 +52,15 @@ def build_delivery(
         has_uncovered_folders=proof is not None and bool(proof.uncovered_folders),
         lacks_work=proof is not None and any(change.may_be_work for change in proof.unpublished or ()),
     )
-    return delivery, [text for text in (summary, tests, proof_text) if text]
+    return pushed, [text for text in (summary, tests, proof_text) if text]
 
 
 def build_amended_proof(
     calls: Calls, caller: Caller, issue: IssueId, unpublished: tuple[UnpublishedChange, ...] | None
 ) -> list[Text]:
     """Return the proof of the last commit for ``issue`` with ``unpublished``, or nothing if that is no news."""
-    deliveries = RUNNER_DELIVERIES.of(caller.state).get(issue)
-    proof = read_proof(deliveries[-1], caller.get_stored_text) if deliveries else None
+    pushed_commits = PUSHED_COMMITS.of(caller.state).get(issue)
+    proof = read_proof(pushed_commits[-1], caller.get_stored_text) if pushed_commits else None
     if proof is None or unpublished in (None, proof.unpublished or ()):
         return []
     amended = clean_proof(replace(proof, unpublished=unpublished))

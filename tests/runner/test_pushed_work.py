@@ -17,9 +17,9 @@ from bot.runner.folder import Folder
 from bot.runner.git.intent import WorkIntent
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.parts import RunnerParts
-from bot.runner.publishing import delivery
-from bot.runner.publishing.delivery import build_commit_message, build_report, open_or_update_pull
+from bot.runner.publishing import pushed_work
 from bot.runner.publishing.joint_description import JoinedIssues
+from bot.runner.publishing.pushed_work import build_commit_message, build_report, open_or_update_pull
 from bot.runner_api.runs import AttemptSpec, JointBranchTarget
 from tests.runner.agents.jobs import build_agent_job
 from tests.runner.scripted.repository import returning
@@ -109,7 +109,7 @@ async def test_subject_and_title_of_an_agent_have_no_secret(tmp_path: Path) -> N
 
 
 async def test_pull_request_of_a_plan_has_no_secret_of_its_title(tmp_path: Path, monkeypatch) -> None:
-    monkeypatch.setattr(delivery, "read_joined_issues", returning(JoinedIssues({})))
+    monkeypatch.setattr(pushed_work, "read_joined_issues", returning(JoinedIssues({})))
     scene = Scene(tmp_path)
 
     await scene.deliver(structs.replace(JOB, joint=JointBranchTarget(branch="ecos/1", title=f"Replace {KEY}")))

@@ -5,7 +5,7 @@ from types import SimpleNamespace
 import pytest
 
 from bot.features.agents.runs.service.commit_results import build_commit_result
-from bot.features.agents.runs.service.deliveries import build_delivery, list_commits_to_judge
+from bot.features.agents.runs.service.pushed_commits import build_pushed_commit, list_commits_to_judge
 from bot.record.codec import encode_document
 from bot.record.proof import (
     MAX_PROOF_TEXT_CHARS,
@@ -20,8 +20,8 @@ from bot.record.proof import (
 )
 from bot.runner_api.pins import PassedTests, SiblingCommit
 from bot.runner_api.runs import PushedWork
-from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JointRunMember
+from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS, PushedCommit
 from bot.state.feature_tables.removed_work import REMOVED_WORK, RemovedWork
 from tests.api.caller_harness import AccessHarness, RecordingCalls, build_agent_rows
 from tests.features.agents.runs.booking_harness import TOKEN, add_pull_to_repair, book
@@ -54,7 +54,9 @@ async def build_caller(*rows):
 async def deliver(proof=None, rows=(), *, is_repair=False, broke_off=False):
     work = PushedWork(branch="work", commit="head", proof=proof)
     caller = await build_caller(*rows)
-    return build_delivery(RecordingCalls(), caller, book(is_repair=is_repair), work, pull=PULL, broke_off=broke_off)[0]
+    return build_pushed_commit(
+        RecordingCalls(), caller, book(is_repair=is_repair), work, pull=PULL, broke_off=broke_off
+    )[0]
 
 
 @pytest.mark.parametrize(
@@ -74,19 +76,19 @@ async def deliver(proof=None, rows=(), *, is_repair=False, broke_off=False):
         ({"rows": JOINED, "is_repair": True}, ["is_repair", "repairs_whole_pull"]),
     ],
 )
-async def test_delivery_has_each_doubt_about_its_own_commit(report, flags):
+async def test_pushed_commit_has_each_doubt_about_its_own_commit(report, flags):
     delivery = await deliver(**report)
     assert [flag for flag in FLAGS if getattr(delivery, flag)] == flags
 
 
-async def test_delivery_names_only_known_commits_as_restored():
-    rows = [(RUNNER_DELIVERIES, ISSUE, (Delivery(PULL, "known"),))]
+async def test_pushed_commit_names_only_known_commits_as_restored():
+    rows = [(PUSHED_COMMITS, ISSUE, (PushedCommit(PULL, "known"),))]
     assert (await deliver(prove(restored_commits=("known", "any words")), rows)).restored_commits == ("known",)
 
 
 async def test_repair_is_told_of_the_commit_with_which_another_issue_has_weakened_the_tests():
-    weakening = Delivery(PULL, "weakening", proof="failing", fails_earlier_tests=True)
-    caller = await build_caller((RUNNER_DELIVERIES, OTHER_ISSUE, (weakening,)))
+    weakening = PushedCommit(PULL, "weakening", proof="failing", fails_earlier_tests=True)
+    caller = await build_caller((PUSHED_COMMITS, OTHER_ISSUE, (weakening,)))
     commits = list_commits_to_judge(SimpleNamespace(pull_request=PULL.number), ISSUE, caller)
     assert "weakening" in [judged.commit for judged in commits]
 

@@ -14,7 +14,7 @@ from bot.state.table_index import derive_once
 from bot.state.tables import FeatureTable
 
 
-class Delivery(Record):
+class PushedCommit(Record):
     """One commit that a runner pushed to a pull request, with what the agent reported about it."""
 
     pull: IssueId
@@ -45,61 +45,61 @@ class Delivery(Record):
     """Whether its proof lists unpublished changes that may be part of the work."""
 
 
-RUNNER_DELIVERIES = FeatureTable("deliveries", IssueId, tuple[Delivery, ...])
+PUSHED_COMMITS = FeatureTable("deliveries", IssueId, tuple[PushedCommit, ...])
 """For each issue, the commits that runners pushed, oldest first. A runner of an already released version
 reports none.
 """
 
 
-def _group_by_pull(rows: Mapping[IssueId, tuple[Delivery, ...]]) -> dict[IssueId, list[tuple[IssueId, Delivery]]]:
-    groups: dict[IssueId, list[tuple[IssueId, Delivery]]] = {}
+def _group_by_pull(
+    rows: Mapping[IssueId, tuple[PushedCommit, ...]],
+) -> dict[IssueId, list[tuple[IssueId, PushedCommit]]]:
+    groups: dict[IssueId, list[tuple[IssueId, PushedCommit]]] = {}
     for issue in sorted(rows):
-        for delivery in rows[issue]:
-            if delivery.pull.repo == issue.repo:
-                groups.setdefault(delivery.pull, []).append((issue, delivery))
+        for pushed in rows[issue]:
+            if pushed.pull.repo == issue.repo:
+                groups.setdefault(pushed.pull, []).append((issue, pushed))
     return groups
 
 
-_get_deliveries_by_pull = derive_once(RUNNER_DELIVERIES, _group_by_pull)
+_get_commits_by_pull = derive_once(PUSHED_COMMITS, _group_by_pull)
 
 
-def list_standing_deliveries(issue: IssueId, pull: IssueId, state: State) -> list[Delivery]:
-    """List the deliveries for ``issue`` whose work ``pull`` still has, oldest first."""
-    standing: list[Delivery] = []
-    for delivery in RUNNER_DELIVERIES.of(state).get(issue, ()):
-        if delivery.pull == pull:
-            standing = [delivery] if delivery.starts_over else [*standing, delivery]
+def list_standing_commits(issue: IssueId, pull: IssueId, state: State) -> list[PushedCommit]:
+    """List the pushed commits for ``issue`` whose work ``pull`` still has, oldest first."""
+    standing: list[PushedCommit] = []
+    for pushed in PUSHED_COMMITS.of(state).get(issue, ()):
+        if pushed.pull == pull:
+            standing = [pushed] if pushed.starts_over else [*standing, pushed]
     return [] if standing and is_work_removed(issue, pull, state) else standing
 
 
-def find_delivery_item(issue: IssueId, pull: IssueId, state: State) -> IssueId:
+def find_item_of_pushed_commits(issue: IssueId, pull: IssueId, state: State) -> IssueId:
     """Return the item under which runners' commits for ``issue`` in ``pull`` are kept: a person's has its repairs."""
-    return pull if pull in RUNNER_DELIVERIES.of(state) and not list_standing_deliveries(issue, pull, state) else issue
+    return pull if pull in PUSHED_COMMITS.of(state) and not list_standing_commits(issue, pull, state) else issue
 
 
-def list_leftover_repairs(pull: IssueId, state: State) -> list[Delivery]:
+def list_leftover_repairs(pull: IssueId, state: State) -> list[PushedCommit]:
     """List the repairs that ``pull`` still has, although the work on their issues was taken out."""
     return [
-        delivery
-        for issue, delivery in list_pull_deliveries(pull, state)
-        if delivery.repairs_whole_pull and delivery not in list_standing_deliveries(issue, pull, state)
+        pushed
+        for issue, pushed in list_commits_pushed_to_pull(pull, state)
+        if pushed.repairs_whole_pull and pushed not in list_standing_commits(issue, pull, state)
     ]
 
 
 def map_weakening_commits(pull: IssueId, state: State) -> dict[str, IssueId]:
     """Map each commit of ``pull`` whose earlier tests fail, and which no later commit has restored, to its issue."""
     rows = [
-        (issue, delivery)
-        for issue, delivery in list_pull_deliveries(pull, state)
-        if delivery.repairs_whole_pull or delivery in list_standing_deliveries(issue, pull, state)
+        (issue, pushed)
+        for issue, pushed in list_commits_pushed_to_pull(pull, state)
+        if pushed.repairs_whole_pull or pushed in list_standing_commits(issue, pull, state)
     ]
-    restored = {commit for _, delivery in rows for commit in delivery.restored_commits}
+    restored = {commit for _, pushed in rows for commit in pushed.restored_commits}
     return {
-        delivery.commit: issue
-        for issue, delivery in rows
-        if delivery.fails_earlier_tests and delivery.commit not in restored
+        pushed.commit: issue for issue, pushed in rows if pushed.fails_earlier_tests and pushed.commit not in restored
     }
 
 
-def list_pull_deliveries(pull: IssueId, state: State) -> list[tuple[IssueId, Delivery]]:
-    return [*_get_deliveries_by_pull(state).get(pull, ())]
+def list_commits_pushed_to_pull(pull: IssueId, state: State) -> list[tuple[IssueId, PushedCommit]]:
+    return [*_get_commits_by_pull(state).get(pull, ())]

@@ -103,7 +103,7 @@ def keep_report(parts: RunnerParts, spec: AttemptSpec, context: ContextReport, r
         save_report(parts.folder, SavedReport(public_spec, report.commit, report, issue))
 
 
-def describe_delivery(parts: RunnerParts, spec: AttemptSpec, workspace: Workspace, report: Report) -> PushedWork:
+def describe_pushed_work(parts: RunnerParts, spec: AttemptSpec, workspace: Workspace, report: Report) -> PushedWork:
     """Return the part of ``report`` that the bot stores for the review."""
     log = parts.folder.get_issue_files(spec.item).log
     return PushedWork(
