@@ -14,8 +14,8 @@ from bot.runner_api.preflight import (
     CommandResult,
     CommandSearch,
     CommandSource,
-    PlannedAgent,
-    PlannedCommands,
+    ExpectedAgent,
+    ExpectedCommands,
     Preflight,
     PreflightObstacle,
     Problem,
@@ -265,8 +265,8 @@ def describe_settings(preflight: Preflight, language: Language = Language.ENGLIS
     connected = [agent for agent in preflight.agents if agent.is_connected]
     lines = [_describe_agent(agent, language, is_script=agent.profile in preflight.scripts) for agent in connected]
     lines += (
-        _render("reviewer", language, profile=planned.profile, reviewer=planned.reviewer)
-        for planned in preflight.reviewers
+        _render("reviewer", language, profile=expected.profile, reviewer=expected.reviewer)
+        for expected in preflight.reviewers
     )
     lines += (
         _render("base", language, branch=branch, repositories=", ".join(names), is_for_others=bool(position))
@@ -286,7 +286,7 @@ def describe_settings(preflight: Preflight, language: Language = Language.ENGLIS
     return lines
 
 
-def _describe_commands(commands: PlannedCommands, language: Language, *, names_profile: bool) -> str:
+def _describe_commands(commands: ExpectedCommands, language: Language, *, names_profile: bool) -> str:
     """Name a repository's commands in one sentence or, if it has several of a kind, on a line each."""
     subject = f"{commands.repository} ({commands.profile})" if names_profile else commands.repository
     if len(commands.setup) <= 1 and len(commands.test) <= 1:
@@ -303,7 +303,7 @@ def _has_results(test: BaseTest | None) -> bool:
     return test is not None and bool(test.commands)
 
 
-def _describe_agent(agent: PlannedAgent, language: Language, *, is_script: bool) -> str:
+def _describe_agent(agent: ExpectedAgent, language: Language, *, is_script: bool) -> str:
     amounts = to_plain(agent.limits) | ({"attempts": 1} if is_script else {})
     limits = (
         _render("limit", language, name=name, amount=f"{amount:g}")

@@ -88,7 +88,7 @@ class PreflightObstacle(Record):
         return self.problem in (Problem.NOT_ADOPTED, Problem.REFUSED_VARIABLE) or self.has_nothing_to_run
 
 
-class PlannedAgent(Record):
+class ExpectedAgent(Record):
     """A profile that the bot knows, with the limits that are in force."""
 
     profile: str
@@ -96,14 +96,14 @@ class PlannedAgent(Record):
     is_connected: bool
 
 
-class PlannedBase(Record):
+class ExpectedBase(Record):
     """The branch of ``repository`` from which new work will start, and into which it will be merged."""
 
     repository: str
     branch: str
 
 
-class PlannedReviewer(Record):
+class ExpectedReviewer(Record):
     """The profile ``reviewer`` will review the work of ``profile``."""
 
     profile: str
@@ -120,7 +120,7 @@ class CommandLines(Record):
         return sha256(ascii((self.setup, self.test)).encode()).hexdigest()
 
 
-class PlannedCommands(Record):
+class ExpectedCommands(Record):
     """The commands with which a profile sets up and tests its work in a repository, without secrets."""
 
     profile: str
@@ -300,17 +300,17 @@ class Preflight(Record):
     """What will apply to the work in some repositories, and what may stop it."""
 
     repositories: tuple[str, ...] = ()
-    agents: tuple[PlannedAgent, ...] = ()
+    agents: tuple[ExpectedAgent, ...] = ()
     """The connected profiles or, if there is none, those that have run before."""
-    commands: tuple[PlannedCommands, ...] = ()
+    commands: tuple[ExpectedCommands, ...] = ()
     findings: tuple[PreflightObstacle, ...] = ()
     base_tests: tuple[BaseTest, ...] = ()
     is_machine_checked: bool = False
     """Whether profiles, tests and disk were looked at. That needs a runner which may take the job."""
-    reviewers: tuple[PlannedReviewer, ...] = ()
+    reviewers: tuple[ExpectedReviewer, ...] = ()
     scripts: tuple[str, ...] = ()
     """The profiles that the work names as its scripts."""
-    bases: tuple[PlannedBase, ...] = ()
+    bases: tuple[ExpectedBase, ...] = ()
     document_repositories: tuple[str, ...] = ()
     """Those of ``repositories`` in which the work is known to change only documents."""
 
@@ -325,6 +325,6 @@ class Preflight(Record):
         """Return ``test``, which serves all work in its repository, as it concerns the work that was checked."""
         return replace(test, is_for_documents=test.repository in self.document_repositories)
 
-    def find_base_test(self, planned: PlannedCommands) -> BaseTest | None:
-        key = planned.profile, planned.repository
+    def find_base_test(self, expected: ExpectedCommands) -> BaseTest | None:
+        key = expected.profile, expected.repository
         return next((test for test in self.base_tests if (test.profile, test.repository) == key), None)

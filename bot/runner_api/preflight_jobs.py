@@ -6,8 +6,8 @@ from bot.basics.record import Record
 from bot.runner_api.preflight import (
     BaseTest,
     CommandLines,
-    PlannedCommands,
-    PlannedReviewer,
+    ExpectedCommands,
+    ExpectedReviewer,
     PreflightObstacle,
 )
 
@@ -44,9 +44,9 @@ class BaseState(Record):
 class MachineReport(Record):
     """What a runner has found on its machine."""
 
-    commands: tuple[PlannedCommands, ...] = ()
+    commands: tuple[ExpectedCommands, ...] = ()
     findings: tuple[PreflightObstacle, ...] = ()
-    reviewers: tuple[PlannedReviewer, ...] = ()
+    reviewers: tuple[ExpectedReviewer, ...] = ()
     bases: tuple[BaseState, ...] = ()
     """The base branches that it can test."""
 

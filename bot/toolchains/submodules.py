@@ -68,13 +68,13 @@ class Submodules(Toolchain):
             and _names_repository(submodule.address, library.repository)
         ]
 
-    def plan_link(self, request: LinkRequest) -> Link:
+    def prepare_link(self, request: LinkRequest) -> Link:
         # With the commit in the index, a later `git submodule update` keeps the link.
         staging = [_build_staging_command(stand_in.pin.package, stand_in.commit) for stand_in in request.stand_ins]
         paths = [stand_in.pin.package for stand_in in request.stand_ins]
         return Link(commands=(*staging, (*_UPDATE, "--checkout", "--force", "--", *paths)))
 
-    def plan_moves(self, request: MoveRequest) -> PinMove:
+    def prepare_moves(self, request: MoveRequest) -> PinMove:
         return PinMove(
             commands=tuple(_build_staging_command(move.pin.package, move.target) for move in request.targets)
         )

@@ -245,11 +245,11 @@ class Toolchain(BasicToolchain):
         return []
 
     @abstractmethod
-    def plan_link(self, request: LinkRequest) -> Link:
+    def prepare_link(self, request: LinkRequest) -> Link:
         """Return what links the stand-ins of ``request``, whose pins are all of this toolchain."""
 
     @abstractmethod
-    def plan_moves(self, request: MoveRequest) -> PinMove:
+    def prepare_moves(self, request: MoveRequest) -> PinMove:
         """Return what moves each pin and its lower bound to its target: it edits every manifest, and locks once.
 
         Each pin must reach exactly its target, even if a newer release exists, with install scripts off. In a

@@ -14,7 +14,7 @@ from bot.cli.client.ledger import LedgerView
 from bot.cli.plans.status import _build_overview_json
 from bot.lab.demo.run import demo_run
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.lab.sandbox.stories.story import load_story
 from bot.lab.sandbox.world import World
 from tests.cli.living import LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
@@ -41,7 +41,7 @@ async def status_once(life: LiveSandbox, has: Callable[[dict[str, Any]], object]
 async def test_status_shows_rate_limited_import_with_reset_time_and_doctor_warns(tmp_path: Path) -> None:
     async with open_live_sandbox(tmp_path) as life:
         limit = Rule(ErrorStatus(403, 900), "GET", "/issues$", times=FOR_EVER)
-        life.world.faults = FaultPlan(rules=(limit,))
+        life.world.faults = FaultSchedule(rules=(limit,))
         async with run_bot_in_sandbox(life):
             told = await status_once(life, lambda report: report["waits"] and "limit" in report["waits"][0]["why"])
             _, status, _ = await ecos(life.environment, "status")
@@ -60,7 +60,7 @@ async def test_status_shows_rate_limited_import_with_reset_time_and_doctor_warns
 async def test_status_shows_github_error_and_next_retry_time(tmp_path: Path) -> None:
     async with open_live_sandbox(tmp_path) as life:
         down = Rule(ErrorStatus(502), "GET", "/issues/comments$", times=FOR_EVER)
-        life.world.faults = FaultPlan(rules=(down,))
+        life.world.faults = FaultSchedule(rules=(down,))
         async with run_bot_in_sandbox(life):
             told = await status_once(life, lambda report: report["waits"] and "502" in report["waits"][0]["why"])
 
@@ -86,7 +86,7 @@ async def test_status_and_doctor_report_that_app_has_no_installation(tmp_path: P
 async def test_status_reports_installations_as_unknown_while_listing_them_fails(tmp_path: Path) -> None:
     async with open_live_sandbox(tmp_path) as life:
         down = Rule(ErrorStatus(502), "GET", "^/app/installations$", times=FOR_EVER)
-        life.world.faults = FaultPlan(rules=(down,))
+        life.world.faults = FaultSchedule(rules=(down,))
         async with run_bot_in_sandbox(life):
             told = await status_once(life, lambda report: "502" in (report["unserved"] or ""))
             _, doctor, _ = await ecos(life.environment, "doctor")
@@ -111,7 +111,7 @@ async def test_status_reports_that_no_owner_in_the_policy_installed_the_app(tmp_
 async def test_status_names_suspended_installation_as_reason_for_waiting_work(tmp_path: Path) -> None:
     async with open_live_sandbox(tmp_path) as life, run_bot_in_sandbox(life) as replica:
         await wait_until_bot_idle(life, replica)
-        life.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "GET", "/permission$", times=FOR_EVER),))
+        life.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(502), "GET", "/permission$", times=FOR_EVER),))
         life.say("anna", "/ecos help")
         await status_once(life, lambda report: report["waits"])
         life.world.act(acts.Suspend("anna", "gerivdb"), replica.bot.replica._context.now)
@@ -128,7 +128,7 @@ async def test_status_names_suspended_installation_as_reason_for_waiting_work(tm
 @pytest.mark.long
 async def test_status_blames_waiting_work_on_stopped_bot(tmp_path: Path) -> None:
     async with open_live_sandbox(tmp_path) as life:
-        life.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "GET", "/issues$", times=FOR_EVER),))
+        life.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(502), "GET", "/issues$", times=FOR_EVER),))
         async with run_bot_in_sandbox(life):
             await status_once(life, lambda report: report["waits"])
         _, status, _ = await ecos(life.environment, "status")
@@ -152,7 +152,7 @@ async def test_doctor_reports_mismatched_webhook_secret(tmp_path: Path) -> None:
 async def test_metrics_report_waiting_work_its_age_and_github_errors(tmp_path: Path) -> None:
     async with open_live_sandbox(tmp_path) as life:
         down = Rule(ErrorStatus(502), "GET", "/issues$", times=FOR_EVER)
-        life.world.faults = FaultPlan(rules=(down,))
+        life.world.faults = FaultSchedule(rules=(down,))
         async with run_bot_in_sandbox(life) as replica, httpx2.AsyncClient(trust_env=False) as client:
             await status_once(life, lambda report: any("502" in wait["why"] for wait in report["waits"]))
             told = (await client.get(f"{replica.url}/metrics")).text

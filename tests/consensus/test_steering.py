@@ -5,7 +5,7 @@ import pytest
 from bot.cluster.raft.journal import format_membership_change
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.membership import MembershipChange
-from bot.consensus.raft.membership_planner import MAX_LAG_ENTRIES, plan_next_step
+from bot.consensus.raft.membership_steps import MAX_LAG_ENTRIES, choose_next_step
 from tests.consensus.cluster import Cluster, make_configuration, make_node_ids, make_proposal
 
 pytestmark = pytest.mark.slow
@@ -32,14 +32,14 @@ def test_leader_reaches_the_desired_voters_one_safe_step_at_a_time(
     leader, steps = cluster.lead(1), []
     cluster.isolate(*down)
     asked = (leader.member, make_node_ids(*wanted), make_node_ids(*cluster.nodes) - make_node_ids(*down))
-    while (step := plan_next_step(*asked)) is not None:
+    while (step := choose_next_step(*asked)) is not None:
         if isinstance(step, MembershipChange):
             steps.append(format_membership_change(step).removeprefix("auto: "))
             leader.propose(step)
         else:
             steps.append(f"lead {step}")
             leader.transfer_leadership(step)
-        assert plan_next_step(*asked) is None, "one step at a time"
+        assert choose_next_step(*asked) is None, "one step at a time"
         cluster.settle()
 
     assert ", ".join(steps) == expected
@@ -49,13 +49,13 @@ def test_leader_reaches_the_desired_voters_one_safe_step_at_a_time(
 def test_lagging_or_silent_learner_is_not_promoted_to_voter(entries: int, ticks: int) -> None:
     cluster = Cluster(make_configuration([1], [2]))
     member = cluster.lead(1).member
-    assert plan_next_step(member, make_node_ids(1, 2), make_node_ids(2)) is not None
+    assert choose_next_step(member, make_node_ids(1, 2), make_node_ids(2)) is not None
     cluster.isolate(2)
 
     cluster.propose(1, *map(make_proposal, range(entries)))
     cluster.tick(ticks, 1)
 
-    assert plan_next_step(member, make_node_ids(1, 2), make_node_ids(2)) is None
+    assert choose_next_step(member, make_node_ids(1, 2), make_node_ids(2)) is None
 
 
 def test_reminder_completes_a_leadership_transfer_whose_request_was_lost() -> None:

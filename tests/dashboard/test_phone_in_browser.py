@@ -10,7 +10,7 @@ from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import EarlierTestsCheck, EarlierTestsOutcome, ModelReview, ReviewObjection
 from bot.runner_api.agent_tools import Ask
-from bot.runner_api.preflight import BaseTest, PlannedCommands, PreflightRequest
+from bot.runner_api.preflight import BaseTest, ExpectedCommands, PreflightRequest
 from bot.runner_api.preflight_jobs import BaseState, BaseTestResult, MachineReport
 from tests.dashboard.browser_harness import browse_as
 from tests.dashboard.browser_harness import chromium as chromium
@@ -72,7 +72,7 @@ def play_doubtful_night(language: Language) -> NightHarness:
 def report_base_without_tests(night: NightHarness) -> None:
     test = BaseTest("kilo", f"gerivdb/{LIBRARY}", "main")
     base = BaseState(test, "first commit")
-    commands = PlannedCommands(test.profile, test.repository, (), ("make",))
+    commands = ExpectedCommands(test.profile, test.repository, (), ("make",))
     night.ask(PreflightRequest(night.plan))
     do_job(night, MachineReport(commands=(commands,), bases=(base,)))
     do_job(night, BaseTestResult(replace(base, test=replace(test, outcome="no-test", log=f"logs/{LIBRARY}.log"))))

@@ -126,7 +126,7 @@ def test_splitting_a_plan_file_does_not_wait_for_the_new_issue_webhook():
     anna = Visitor(harness, "anna")
     (row,) = anna.json("/plan-files")["files"]["rows"]
     form = parse_form_fields(anna.html(row["split"]), "/actions/split-file")
-    harness.world.faults = faults.FaultPlan(drop_next=1)
+    harness.world.faults = faults.FaultSchedule(drop_next=1)
     began = harness.now
 
     assert anna.post("/actions/split-file", **form).status_code == 303

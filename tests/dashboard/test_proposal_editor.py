@@ -10,7 +10,7 @@ from bot.crews.port import Finished
 from bot.crews.proposal import Proposal
 from bot.features.agents.split.editing import find_changed_fields, read_fields, write_fields
 from bot.features.plans.drafts.proposal_editing import ProposalEditSubmitted
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.record.draft import CrewFault, DraftAuthorKind
 from tests.dashboard.editor_harness import DraftForm, PlannedSite, PolledSite, Site, build_site_with_split
 from tests.dashboard.mornings_harness import PageText
@@ -232,11 +232,11 @@ def test_page_is_live_only_while_a_revision_is_written_and_the_old_proposal_take
 def test_edit_that_github_does_not_take_stays_in_the_form_and_can_be_sent_again(status, advice):
     site = build_site_with_split()
     form = DraftForm(Visitor(site, "anna"), site.page())
-    site.world.faults = FaultPlan((Rule(ErrorStatus(status), "PATCH", "/comments/", times=1_000),))
+    site.world.faults = FaultSchedule((Rule(ErrorStatus(status), "PATCH", "/comments/", times=1_000),))
 
     assert advice in form.press("approve", {"N3.title": "Mine"}).text
 
-    site.world.faults = FaultPlan()
+    site.world.faults = FaultSchedule()
     site.settle()
     assert site.filed() == []
     assert form.press("approve").is_redirect

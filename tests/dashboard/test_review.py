@@ -16,7 +16,7 @@ from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.features.oversight.review.builder import describe_review
 from bot.github.files.comparison import ChangedFile
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
@@ -285,13 +285,13 @@ def test_review_names_the_authors_of_a_source_only_with_read_access():
 def test_review_page_survives_a_failed_diff_fetch_and_caches_a_successful_fetch(status):
     harness = RunHarness()
     open_pull(harness, harness.issue, {"a.txt": "first\n"})
-    refusing = FaultPlan((Rule(ErrorStatus(status), "GET", ".*/compare/", times=99),))
+    refusing = FaultSchedule((Rule(ErrorStatus(status), "GET", ".*/compare/", times=99),))
     harness.world.faults, rita = refusing, Visitor(harness, "rita")
     shown = rita.html(path_of(harness))
     assert "GitHub did not give the diff" in shown
     assert head_of(harness) in shown
 
-    harness.world.faults = FaultPlan()
+    harness.world.faults = FaultSchedule()
     assert "a.txt" in rita.html(path_of(harness))
     harness.world.faults = refusing
     harness.wait(120_000)

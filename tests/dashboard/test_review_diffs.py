@@ -13,7 +13,7 @@ from bot.dashboard.review.folding import choose_fold_reason, parse_attribute_rul
 from bot.dashboard.web import Dashboard
 from bot.github.files.comparison import ChangedFile
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from tests.dashboard.night_harness import Work, play_night
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
 from tests.dashboard.web_harness import open_event_stream
@@ -222,7 +222,7 @@ def test_all_is_new_in_a_new_pull_request_and_after_github_lost_the_seen_head():
     lost = Rule(ErrorStatus(404), "GET", f".*{harness.get_branch().head}", times=99)
     harness.push({"b": "b\n"}, "force")
     harness.open_pull(harness.part(), {"c": "c\n"}, 70)
-    harness.world.faults = FaultPlan((lost,))
+    harness.world.faults = FaultSchedule((lost,))
     harness.wait(600_000)
     harness.act(acts.WriteFile("anna", WAZAA, "of_base", "x\n"))
     harness.push({}, "force")

@@ -10,7 +10,7 @@ from bot.dashboard.cache_warming import CacheWarmer
 from bot.dashboard.render import get_template_environment
 from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.runner_api import pins
 from bot.state.feature_tables.merges import find_merge_request
 from tests.dashboard.night_harness import STUB, WEAKENED, NightHarness, Work, list_works, play_night
@@ -143,7 +143,7 @@ def test_answer_names_missing_and_dropped_work(login):
 @pytest.mark.long
 def test_answer_without_github_keeps_the_known_warnings_and_says_that_there_may_be_more():
     night = play_night([Work("Tax", check=WEAKENED)])
-    night.world.faults = FaultPlan((Rule(ErrorStatus(502), "GET", ".*/pulls/", times=99),))
+    night.world.faults = FaultSchedule((Rule(ErrorStatus(502), "GET", ".*/pulls/", times=99),))
     screen = read_first_screen(night)
     assert "read the warning first" in screen
     assert "may have more warnings" in screen
@@ -181,7 +181,7 @@ def test_review_that_shows_an_older_head_than_a_merge_would_take_is_incomplete(m
 
 def test_head_whose_diff_github_did_not_give_does_not_count_as_reviewed():
     night = play_night([Work("Tax")])
-    night.world.faults = FaultPlan((Rule(ErrorStatus(404), "GET", ".*/compare/", times=99),))
+    night.world.faults = FaultSchedule((Rule(ErrorStatus(404), "GET", ".*/compare/", times=99),))
     screen = read_first_screen(night)
     assert "is shown without its diff" in screen
     assert '?reviewed="' in screen

@@ -7,7 +7,7 @@ import pytest
 
 from bot.basics.vocabulary import IssueRef, RepoName
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.lab.sandbox.wire import Observer
 from bot.system.clock import wall_clock
 from tests.cli.living import LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
@@ -169,7 +169,7 @@ async def test_check_command_skips_app_only_requests_for_a_doctor_comment(
 @pytest.mark.long
 async def test_check_command_survives_a_transient_github_502(tmp_path: Path, observer: Observer | None) -> None:
     async with open_live_sandbox(tmp_path, observer, STORY) as life:
-        life.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "GET", "/issues/13$"),))
+        life.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(502), "GET", "/issues/13$"),))
 
         code, out, err = await ecos(build_job_environment(life), "check", "gerivdb/KIVA#13")
 

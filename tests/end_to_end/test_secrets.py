@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.lab.sandbox.wire import Observer
 from tests.cli.living import LiveSandbox, open_live_sandbox
 from tests.end_to_end.process import ecos, run_ecos_serve
@@ -28,7 +28,7 @@ async def test_no_secret_appears_in_logs_data_files_or_cli_output(tmp_path: Path
     data, said = tmp_path / "data", ""
     async with open_live_sandbox(tmp_path, observer) as life:
         away = Rule(ErrorStatus(502), method="POST", path="comments$", times=1)
-        life.world.faults = FaultPlan((away,))
+        life.world.faults = FaultSchedule((away,))
         async with run_ecos_serve(life.environment) as served:
             token = (data / "operator.token").read_text()
             life.box.webhook_url = f"{served.url}/webhooks"

@@ -9,7 +9,7 @@ from bot.crews.proposal import Proposal, ProposedIssue
 from bot.features.agents.runs.head_tests.arguments import AskForHeadTest
 from bot.findings.kinds import FindingKind
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.lab.sandbox.model.commits import tip
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.runtime.limits import ReplicaLimits
@@ -180,7 +180,7 @@ def merge_dependency_of_failed_build(night):
 
 def lose_webhook_of_command(night):
     night.push(SOUND)
-    night.world.faults = FaultPlan(drop_next=1)
+    night.world.faults = FaultSchedule(drop_next=1)
     night.comment("anna", night.pull, "/ecos repair")
     night.wait(2_000)
 
@@ -269,7 +269,7 @@ def comment_on_work(night):
 
 
 def refuse_review_comments(night):
-    night.world.faults = FaultPlan(rules=(Rule(ErrorStatus(404), "GET", "/reviews", times=1_000),))
+    night.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(404), "GET", "/reviews", times=1_000),))
     night.push(SOUND)
 
 

@@ -59,7 +59,7 @@ def test_retry_of_an_unconfirmed_rollup_recreation_finds_and_keeps_the_new_comme
 def test_retry_of_a_rollup_recreation_is_postponed_while_the_first_post_may_still_land(stage: ActionHarness) -> None:
     known = comment_as_app(stage, append_marker(OTHER, build_kept_comment_marker("links", OTHER)))
     late = faults.Rule(faults.LateWrite(Duration(24_000)), "POST")
-    stage.inject_faults(faults.FaultPlan((late,)))
+    stage.inject_faults(faults.FaultSchedule((late,)))
     run_attempt(stage, perform_task(build_roll_up_task(stage, comment=known, anew=True)))
     tries = EarlierAttempts(1, stage.now, stage.now, uncertain=True)
 

@@ -43,7 +43,7 @@ from bot.github.reader import (
     read_user,
 )
 from bot.lab.sandbox import shell
-from bot.lab.sandbox.faults import ErrorStatus, Fault, FaultPlan, LateWrite, Rule, TimeoutAfter, TimeoutBefore
+from bot.lab.sandbox.faults import ErrorStatus, Fault, FaultSchedule, LateWrite, Rule, TimeoutAfter, TimeoutBefore
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.world import World
@@ -64,7 +64,7 @@ def in_the_sandbox(play: Callable[[HttpGitHub, World], Awaitable[None]], fault: 
     data = os.environ.get("ECOS_CONFORMANCE_DATA")
     observer = GitHubObserver(GitHubSchema.load(data)) if data else None
     rules = (Rule(fault, path="/comments$"),) if fault else ()
-    world = world_from(parse_story(SMALL, "small.yml"), observer, FaultPlan(rules))
+    world = world_from(parse_story(SMALL, "small.yml"), observer, FaultSchedule(rules))
 
     async def run() -> None:
         auth = AppAuth(str(APP_ID), load_private_key(private_key()), Clock(START))

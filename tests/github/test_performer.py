@@ -69,11 +69,11 @@ def run_with_outcomes(performance: Coroutine[Call, TimedOutcome | None, Any], *o
     raise AssertionError("it wanted to hear more")
 
 
-def delay_next_write(method: str) -> faults.FaultPlan:
+def delay_next_write(method: str) -> faults.FaultSchedule:
     """Return a fault plan in which the next request with ``method`` takes effect late, as if in flight during
     a crash.
     """
-    return faults.FaultPlan((faults.Rule(faults.LateWrite(Duration(24_000)), method),))
+    return faults.FaultSchedule((faults.Rule(faults.LateWrite(Duration(24_000)), method),))
 
 
 # ------------------------------------------------------------------------------------- replies
@@ -191,7 +191,7 @@ def test_timed_out_deletion_of_a_duplicate_is_retried_and_counted_once(stage: Ac
     body = append_marker(TEXT, build_reply_marker(ActionId("abc123")))
     comment_as_app(stage, body)
     comment_as_app(stage, body)
-    stage.inject_faults(faults.FaultPlan((faults.Rule(faults.TimeoutAfter(), "DELETE"),)))
+    stage.inject_faults(faults.FaultSchedule((faults.Rule(faults.TimeoutAfter(), "DELETE"),)))
 
     assert run_attempt(stage, settle_task(build_reply_task(stage, tries=UNCERTAIN))) == FinalCheckResult(1)
     assert list_http_methods(stage) == ["GET", "DELETE", "DELETE"]
@@ -205,7 +205,7 @@ def test_duplicate_comment_whose_deletion_fails_is_deleted_on_the_next_attempt(
     for _ in range(2):
         comment_as_app(stage, append_marker(TEXT, build_reply_marker(ActionId("abc123"))))
         comment_as_app(stage, append_marker(TEXT, build_kept_comment_marker("links", TEXT)))
-    stage.inject_faults(faults.FaultPlan((faults.Rule(faults.ErrorStatus(502), "DELETE", times=2),)))
+    stage.inject_faults(faults.FaultSchedule((faults.Rule(faults.ErrorStatus(502), "DELETE", times=2),)))
 
     assert isinstance(run_attempt(stage, attempt(make(stage, tries=UNCERTAIN))), WritePostponed)
     assert not isinstance(run_attempt(stage, attempt(make(stage, tries=UNCERTAIN))), WritePostponed)
@@ -379,7 +379,7 @@ def test_recheck_does_not_create_a_missing_rollup(stage: ActionHarness) -> None:
 
 def test_failed_rollup_edit_during_a_recheck_is_retried(stage: ActionHarness) -> None:
     comment_as_app(stage, append_marker(OTHER, build_kept_comment_marker("links", OTHER)))
-    stage.inject_faults(faults.FaultPlan((faults.Rule(faults.ErrorStatus(502), "PATCH"),)))
+    stage.inject_faults(faults.FaultSchedule((faults.Rule(faults.ErrorStatus(502), "PATCH"),)))
 
     assert isinstance(run_attempt(stage, settle_task(build_roll_up_task(stage))), WritePostponed)
     settled = run_attempt(stage, settle_task(build_roll_up_task(stage)))
@@ -457,7 +457,7 @@ def test_adding_a_label_is_postponed_on_502_and_given_up_on_404_or_422(
 
 @pytest.mark.parametrize("attempt", [perform_task, settle_task])
 def test_a_label_that_the_policy_no_longer_names_is_given_up(stage: ActionHarness, attempt: Any) -> None:
-    result = run_attempt(stage, attempt(build_label_task(stage, present=True, plan=Label(None))))
+    result = run_attempt(stage, attempt(build_label_task(stage, present=True, write_input=Label(None))))
 
     assert result == GivenUp("the policy names no label", uncertain=False)
 
@@ -498,7 +498,7 @@ RULES = st.lists(
     st.builds(faults.Rule, FAULTS, st.sampled_from(["*", "POST", "GET", "DELETE"]), skip=st.integers(0, 2)), max_size=8
 )
 PLANS = st.builds(
-    faults.FaultPlan, RULES.map(tuple), stale_lists=st.integers(0, 3_000).map(Duration), seed=st.integers(0, 99)
+    faults.FaultSchedule, RULES.map(tuple), stale_lists=st.integers(0, 3_000).map(Duration), seed=st.integers(0, 99)
 )
 
 
@@ -509,7 +509,7 @@ PLANS = st.builds(
     make=st.sampled_from([build_reply_task, build_roll_up_task]),
 )
 def test_exactly_one_comment_remains_after_random_faults_and_crashes(
-    plan: faults.FaultPlan, crashes: tuple[int, ...], lost_answers: int, make: Any
+    plan: faults.FaultSchedule, crashes: tuple[int, ...], lost_answers: int, make: Any
 ) -> None:
     stage = ActionHarness()
     stage.inject_faults(plan, lost_answers, crashes)

@@ -50,7 +50,7 @@ def known(stage: ActionHarness, before: WritePerformed, **more: object) -> Write
 
 
 def test_new_rollup_is_pinned_and_later_edits_send_no_pin_request(stage: ActionHarness) -> None:
-    first = run_attempt(stage, perform_task(build_roll_up_task(stage, plan=CommentPinWriteInput(True))))
+    first = run_attempt(stage, perform_task(build_roll_up_task(stage, write_input=CommentPinWriteInput(True))))
     assert list_http_methods(stage) == ["GET", "POST", "GET", "PUT"]
     assert (pin_of(first), pinned(stage)) == (CommentPinEnd.PINNED, first.comment)
 
@@ -72,7 +72,7 @@ def test_rollup_does_not_replace_a_comment_pinned_by_a_person(stage: ActionHarne
     theirs = comment_as_person(stage, "Read this first")
     stage.world.act(PinComment("anna", theirs), stage.now)
 
-    first = run_attempt(stage, perform_task(build_roll_up_task(stage, plan=CommentPinWriteInput(True))))
+    first = run_attempt(stage, perform_task(build_roll_up_task(stage, write_input=CommentPinWriteInput(True))))
 
     assert list_http_methods(stage) == ["GET", "POST", "GET"]
     assert (pin_of(first), pinned(stage)) == (CommentPinEnd.LEFT, theirs)
@@ -88,13 +88,15 @@ def test_rollup_pinned_by_a_person_is_recorded_as_pinned_without_a_write(stage: 
 
 @pytest.mark.parametrize("anew", [False, True])
 def test_rollup_unpinned_by_a_person_stays_unpinned_when_edited_or_recreated(stage: ActionHarness, anew: bool) -> None:
-    first = run_attempt(stage, perform_task(build_roll_up_task(stage, plan=CommentPinWriteInput(True))))
+    first = run_attempt(stage, perform_task(build_roll_up_task(stage, write_input=CommentPinWriteInput(True))))
     stage.world.act(UnpinComment("anna", first.comment), stage.now)
 
     second = run_attempt(stage, perform_task(known(stage, first, text=OTHER, anew=anew)))
     third = run_attempt(
         stage,
-        perform_task(known(stage, second, plan=CommentPinWriteInput(True, pin_of(second) or pin_of(first)), anew=anew)),
+        perform_task(
+            known(stage, second, write_input=CommentPinWriteInput(True, pin_of(second) or pin_of(first)), anew=anew)
+        ),
     )
 
     assert stage.comments() == [TEXT]
@@ -104,7 +106,7 @@ def test_rollup_unpinned_by_a_person_stays_unpinned_when_edited_or_recreated(sta
 
 @pytest.mark.parametrize("gone", ["deleted by a person", "written anew"])
 def test_replacement_of_a_pinned_rollup_is_pinned_too(stage: ActionHarness, gone: str) -> None:
-    first = run_attempt(stage, perform_task(build_roll_up_task(stage, plan=CommentPinWriteInput(True))))
+    first = run_attempt(stage, perform_task(build_roll_up_task(stage, write_input=CommentPinWriteInput(True))))
     if gone == "deleted by a person":
         stage.world.act(DeleteComment("anna", first.comment), stage.now)
 
@@ -115,9 +117,9 @@ def test_replacement_of_a_pinned_rollup_is_pinned_too(stage: ActionHarness, gone
 
 
 def test_unsupported_pin_is_tried_once_and_the_rollup_is_still_updated(stage: ActionHarness) -> None:
-    stage.inject_faults(faults.FaultPlan(natives_missing=True))
+    stage.inject_faults(faults.FaultSchedule(natives_missing=True))
 
-    first = run_attempt(stage, perform_task(build_roll_up_task(stage, plan=CommentPinWriteInput(True))))
+    first = run_attempt(stage, perform_task(build_roll_up_task(stage, write_input=CommentPinWriteInput(True))))
     assert (pin_of(first), first.refusal) == (CommentPinEnd.REFUSED, "the comment is not pinned: 404 Not Found")
     second = run_attempt(stage, perform_task(known(stage, first, text=OTHER)))
 
@@ -129,9 +131,9 @@ def test_unsupported_pin_is_tried_once_and_the_rollup_is_still_updated(stage: Ac
 @pytest.mark.parametrize("status", [403, 404, 410, 422])
 def test_refused_pin_request_does_not_fail_the_rollup_write(stage: ActionHarness, status: int) -> None:
     rule = faults.Rule(faults.ErrorStatus(status, retry_after_s=None), "PUT")
-    stage.inject_faults(faults.FaultPlan((rule,)))
+    stage.inject_faults(faults.FaultSchedule((rule,)))
 
-    result = run_attempt(stage, perform_task(build_roll_up_task(stage, plan=CommentPinWriteInput(True))))
+    result = run_attempt(stage, perform_task(build_roll_up_task(stage, write_input=CommentPinWriteInput(True))))
 
     assert stage.comments() == [TEXT]
     if status == 403:
@@ -141,14 +143,14 @@ def test_refused_pin_request_does_not_fail_the_rollup_write(stage: ActionHarness
 
 
 def test_rate_limited_pin_is_retried_without_posting_a_second_rollup(stage: ActionHarness) -> None:
-    stage.inject_faults(faults.FaultPlan((faults.Rule(faults.ErrorStatus(429, retry_after_s=5), "PUT"),)))
+    stage.inject_faults(faults.FaultSchedule((faults.Rule(faults.ErrorStatus(429, retry_after_s=5), "PUT"),)))
 
-    first = run_attempt(stage, perform_task(build_roll_up_task(stage, plan=CommentPinWriteInput(True))))
+    first = run_attempt(stage, perform_task(build_roll_up_task(stage, write_input=CommentPinWriteInput(True))))
 
     assert isinstance(first, WritePostponed)
     assert first.uncertain, "the comment is there, and lists may not show it yet"
     assert stage.comments() == [TEXT]
-    stage.do(build_roll_up_task(stage, plan=CommentPinWriteInput(True)))
+    stage.do(build_roll_up_task(stage, write_input=CommentPinWriteInput(True)))
     assert pinned(stage) == stage.comment_ids()[0]
     assert stage.count_created_comments() == 1
 
@@ -160,13 +162,13 @@ def test_remaining_rollup_is_pinned_when_its_pinned_duplicate_is_deleted(stage: 
     stage.world.act(PinComment("anna", later), stage.now)
     stage.now = Instant(stage.now + 20_000)
 
-    run_attempt(stage, perform_task(build_roll_up_task(stage, plan=CommentPinWriteInput(True))))
+    run_attempt(stage, perform_task(build_roll_up_task(stage, write_input=CommentPinWriteInput(True))))
 
     assert stage.comment_ids() == [oldest]
     assert pinned(stage) == oldest
 
 
 def test_replies_are_not_pinned(stage: ActionHarness) -> None:
-    run_attempt(stage, perform_task(build_reply_task(stage, plan=CommentPinWriteInput(True))))
+    run_attempt(stage, perform_task(build_reply_task(stage, write_input=CommentPinWriteInput(True))))
 
     assert pinned(stage) is None

@@ -24,7 +24,7 @@ from bot.github.writes.task import (
     WritePostponed,
     WriteTask,
 )
-from bot.lab.sandbox.faults import FaultPlan
+from bot.lab.sandbox.faults import FaultSchedule
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.records import Token
 from bot.lab.sandbox.model.store import Store
@@ -145,7 +145,7 @@ class ActionHarness:
         self.item = IssueId(repo.id, 29)
         self.other: IssueId | None = None
 
-    def inject_faults(self, plan: FaultPlan, lost_answers: int = 0, crashes: tuple[int, ...] = ()) -> None:
+    def inject_faults(self, plan: FaultSchedule, lost_answers: int = 0, crashes: tuple[int, ...] = ()) -> None:
         """Apply these faults, lost responses and crashes from now on, and reset the step count and recorded
         requests.
         """

@@ -23,9 +23,9 @@ from bot.features.agents.split.plan_title import RenamePlan, TitleChange
 from bot.features.agents.split.writes import ClosePart, FilePart, IssueAsFiled
 from bot.features.plans.drafts.facts import LINK_THEORY_ASPECT, SECTION_ASPECTS, CommentTimes
 from bot.features.plans.drafts.proposal_closing import CloseProposal
-from bot.features.plans.drafts.proposal_editing import EditProposal, ProposalEditPlan
+from bot.features.plans.drafts.proposal_editing import EditProposal, ProposalEditWriteInput
 from bot.features.plans.drafts.proposal_notes import ProposalNote, WriteProposalNote
-from bot.features.plans.drafts.section import SectionWritePlan
+from bot.features.plans.drafts.section import SectionWriteInput
 from bot.features.plans.native.facts import MirrorLink
 from bot.features.plans.plan_lines.facts import EditLines
 from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
@@ -37,7 +37,7 @@ from bot.features.pulls.ci.rerun import RerunFailedJobs
 from bot.features.pulls.merging.branch_deletion import DeleteMergedBranch
 from bot.features.pulls.merging.request.plan_closing import CloseMergedPlan
 from bot.features.upkeep.config_files.check import CONFIG_CHECK as CONFIGURATION_CHECK
-from bot.features.upkeep.config_files.check import ConfigCheckPlan
+from bot.features.upkeep.config_files.check import ConfigCheckWriteInput
 from bot.features.upkeep.folding.write import MinimizeComment
 from bot.github.files.patch_lines import PatchLine
 from bot.github.port import Call
@@ -51,7 +51,7 @@ from bot.github.writes.own_comments import build_thread_path
 from bot.github.writes.task import WritePerformed, WriteTask
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.acts import Comment, EditIssue, OpenIssue
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, LateWrite, Rule, TimeoutAfter, TimeoutBefore
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, LateWrite, Rule, TimeoutAfter, TimeoutBefore
 from bot.lab.sandbox.model.records import Issue
 from bot.record.action import (
     BLOCKED_LABEL,
@@ -156,7 +156,7 @@ def a_merged_branch(stage: ActionHarness) -> WriteTask:
     grant_write_right(stage, "contents")
     merged = stage.world.store.issues[IssueId(stage.item.repo, 900)]
     assert merged.branch is not None
-    return stage.task(DeleteMergedBranch(merged.at), plan=frozenset([merged.branch.head]))
+    return stage.task(DeleteMergedBranch(merged.at), write_input=frozenset([merged.branch.head]))
 
 
 def list_runner_branches(stage: ActionHarness) -> list[str]:
@@ -189,7 +189,7 @@ def an_edited_proposal(stage: ActionHarness) -> WriteTask:
     posted = stage.do(replace(a_reply(stage), text=set_section("", "draft", OLDER)))
     by = Provenance(stage.me, "anna", Permission.WRITE)
     action = EditProposal(stage.item, DraftId("1f0c7a2e"), by, TextId("old"), TextId("new"))
-    return stage.task(action, comment=posted.result.comment, plan=ProposalEditPlan(OLDER, TEXT))
+    return stage.task(action, comment=posted.result.comment, write_input=ProposalEditWriteInput(OLDER, TEXT))
 
 
 def a_noted_proposal(stage: ActionHarness) -> WriteTask:
@@ -221,7 +221,7 @@ def older_links(stage: ActionHarness) -> CommentId:
 
 
 def label(stage: ActionHarness, present: bool) -> WriteTask:
-    return stage.task(RefreshItemAspect(stage.item, BLOCKED_LABEL), plan=Label(LABEL), present=present)
+    return stage.task(RefreshItemAspect(stage.item, BLOCKED_LABEL), write_input=Label(LABEL), present=present)
 
 
 def label_off(stage: ActionHarness) -> WriteTask:
@@ -231,7 +231,7 @@ def label_off(stage: ActionHarness) -> WriteTask:
 
 def planned(stage: ActionHarness, action: Action, method: str, path: str, **body: Any) -> WriteTask:
     task = stage.task(action)
-    return replace(task, plan=Call(task.installation, method, build_thread_path(task) + path, body=body))
+    return replace(task, write_input=Call(task.installation, method, build_thread_path(task) + path, body=body))
 
 
 def an_assignment_taken_back(stage: ActionHarness) -> WriteTask:
@@ -242,7 +242,7 @@ def an_assignment_taken_back(stage: ActionHarness) -> WriteTask:
 
 def a_renaming(stage: ActionHarness) -> WriteTask:
     task = stage.task(RenamePlan(stage.item, TextId("proposal"), TextId("title")))
-    return replace(task, plan=TitleChange(old=stage.world.store.issues[stage.item].title, new="Keep a diary"))
+    return replace(task, write_input=TitleChange(old=stage.world.store.issues[stage.item].title, new="Keep a diary"))
 
 
 def a_reopening(stage: ActionHarness) -> WriteTask:
@@ -252,32 +252,32 @@ def a_reopening(stage: ActionHarness) -> WriteTask:
 
 def a_discovery(stage: ActionHarness) -> WriteTask:
     action = FileIssue(stage.item, ClaimHolder("ada"), TextId(""), None)
-    return stage.task(action, plan=NewIssue("New"), text=TEXT)
+    return stage.task(action, write_input=NewIssue("New"), text=TEXT)
 
 
 def a_part(stage: ActionHarness) -> WriteTask:
     action = FilePart(stage.item, DraftId("1f0c7a2e"), "N1", stage.item.repo)
-    return stage.task(action, plan=NewIssue("New", ("skill:rust",)), text=TEXT)
+    return stage.task(action, write_input=NewIssue("New", ("skill:rust",)), text=TEXT)
 
 
 def a_master_issue_of_a_file(stage: ActionHarness) -> WriteTask:
     action = FilePlan(stage.item, TextId(""), TextId(""))
-    return stage.task(action, plan=NewIssue("New"), text=TEXT)
+    return stage.task(action, write_input=NewIssue("New"), text=TEXT)
 
 
 def a_master_issue_of_a_round(stage: ActionHarness) -> WriteTask:
-    return stage.task(OpenRound(stage.item, DraftId("1f0c7a2e")), plan=NewIssue("New"), text=TEXT)
+    return stage.task(OpenRound(stage.item, DraftId("1f0c7a2e")), write_input=NewIssue("New"), text=TEXT)
 
 
 def a_master_issue_of_a_revert(stage: ActionHarness) -> WriteTask:
-    return stage.task(OpenRevert(stage.item, DraftId("1f0c7a2e")), plan=NewIssue("New"), text=TEXT)
+    return stage.task(OpenRevert(stage.item, DraftId("1f0c7a2e")), write_input=NewIssue("New"), text=TEXT)
 
 
 def an_undone_part(stage: ActionHarness) -> WriteTask:
     stage.do(a_part(stage))
     (new,) = (issue for issue in stage.world.store.issues.values() if issue.title == "New")
     action = ClosePart(stage.item, DraftId("1f0c7a2e"), "N1")
-    return stage.task(action, plan=IssueAsFiled(new.at.number, "New", frozenset({"skill:rust"})), text=TEXT)
+    return stage.task(action, write_input=IssueAsFiled(new.at.number, "New", frozenset({"skill:rust"})), text=TEXT)
 
 
 def new_issues(stage: ActionHarness) -> int:
@@ -304,19 +304,19 @@ def relations(stage: ActionHarness) -> int:
 
 
 def pinned_links(stage: ActionHarness) -> WriteTask:
-    return links(stage, text=TEXT, plan=CommentPinWriteInput(True))
+    return links(stage, text=TEXT, write_input=CommentPinWriteInput(True))
 
 
 def links_pinned_late(stage: ActionHarness) -> WriteTask:
     """They stood before anybody pinned them, as a proposal did."""
-    return links(stage, text=TEXT, comment=older_links(stage), plan=CommentPinWriteInput(True))
+    return links(stage, text=TEXT, comment=older_links(stage), write_input=CommentPinWriteInput(True))
 
 
 def pinned_links_anew(stage: ActionHarness) -> WriteTask:
-    done = stage.do(links(stage, text=OLDER, plan=CommentPinWriteInput(True))).result
+    done = stage.do(links(stage, text=OLDER, write_input=CommentPinWriteInput(True))).result
     assert isinstance(done, WritePerformed)
     plan = CommentPinWriteInput(True, CommentPinEnd.PINNED)
-    return links(stage, text=TEXT, comment=done.comment, plan=plan, anew=True)
+    return links(stage, text=TEXT, comment=done.comment, write_input=plan, anew=True)
 
 
 def shown_and_pinned(stage: ActionHarness) -> list[tuple[str, bool]]:
@@ -338,7 +338,9 @@ def section(stage: ActionHarness, text: str | None = TEXT, **more: Any) -> Write
     """The plan has a body, and a person's last word in it."""
     if not body(stage):
         written(stage, PLAN)
-    return stage.task(RefreshItemAspect(stage.item, LINK_THEORY_ASPECT), text=text, plan=SectionWritePlan(**more))
+    return stage.task(
+        RefreshItemAspect(stage.item, LINK_THEORY_ASPECT), text=text, write_input=SectionWriteInput(**more)
+    )
 
 
 def other_section(stage: ActionHarness, text: str | None = TEXT) -> WriteTask:
@@ -348,7 +350,7 @@ def other_section(stage: ActionHarness, text: str | None = TEXT) -> WriteTask:
 
 def second_section(aspect: Aspect, stage: ActionHarness) -> WriteTask:
     written(stage, sectioned(OLDER))
-    return stage.task(RefreshItemAspect(stage.item, aspect), text=TEXT, plan=SectionWritePlan())
+    return stage.task(RefreshItemAspect(stage.item, aspect), text=TEXT, write_input=SectionWriteInput())
 
 
 def edited_section(stage: ActionHarness) -> WriteTask:
@@ -408,7 +410,7 @@ def a_line_remark(stage: ActionHarness) -> WriteTask:
     opened = pull(stage)
     assert opened.branch is not None
     line = CommentedLine(opened.branch.head, ".github/ecos.yml", PatchLine("+", 1, "checks: maybe"))
-    return stage.task(PostRemark(opened.at, "anna", Span(TextId("t"), 0, 1)), text=TEXT, plan=line)
+    return stage.task(PostRemark(opened.at, "anna", Span(TextId("t"), 0, 1)), text=TEXT, write_input=line)
 
 
 def list_remarks(stage: ActionHarness) -> list[str]:
@@ -420,7 +422,7 @@ def a_check(stage: ActionHarness, aspect: Aspect = DEPENDENCIES_CHECK, summary: 
     pull_request = pull(stage)
     assert pull_request.branch is not None
     run = CheckRun("ecos", pull_request.branch.head, Conclusion.FAILURE, TEXT, summary, **more)
-    return stage.task(RefreshItemAspect(pull_request.at, aspect), plan=run)
+    return stage.task(RefreshItemAspect(pull_request.at, aspect), write_input=run)
 
 
 def another_check(stage: ActionHarness) -> WriteTask:
@@ -430,15 +432,15 @@ def another_check(stage: ActionHarness) -> WriteTask:
     assert isinstance(done, WritePerformed)
     assert isinstance(before.plan, CheckRun)
     run = replace(before.plan, summary="Still.", known=done.details.get(CheckKept))
-    return stage.task(before.action, plan=run)
+    return stage.task(before.action, write_input=run)
 
 
 def a_configuration_check(stage: ActionHarness) -> WriteTask:
     pull_request = pull(stage)
     assert pull_request.branch is not None
     taken: dict[FileKind, tuple[Alias, ...]] = {FileKind.REPOSITORY: ()}
-    plan = ConfigCheckPlan(pull_request.branch.head, Language.ENGLISH, taken, None, None)
-    return stage.task(RefreshItemAspect(pull_request.at, CONFIGURATION_CHECK), plan=plan)
+    plan = ConfigCheckWriteInput(pull_request.branch.head, Language.ENGLISH, taken, None, None)
+    return stage.task(RefreshItemAspect(pull_request.at, CONFIGURATION_CHECK), write_input=plan)
 
 
 def newest_check(stage: ActionHarness) -> object:
@@ -505,7 +507,7 @@ CASES = {
     "the label of a claim": Case(
         (RefreshItemAspect, CLAIM_LABEL_ASPECT),
         "POST",
-        lambda s: s.task(RefreshItemAspect(s.item, CLAIM_LABEL_ASPECT), plan=Label(LABEL), present=True),
+        lambda s: s.task(RefreshItemAspect(s.item, CLAIM_LABEL_ASPECT), write_input=Label(LABEL), present=True),
         ActionHarness.labels,
         [LABEL],
     ),
@@ -664,9 +666,9 @@ class Trouble:
     rules: tuple[Rule, ...] = ()
     lost_answers: int = 0
 
-    def plan(self, write: str, stale_lists: int) -> FaultPlan:
+    def plan(self, write: str, stale_lists: int) -> FaultSchedule:
         rules = (Rule(r.fault, write if r.method == "WRITE" else r.method, times=r.times) for r in self.rules)
-        return FaultPlan(rules=tuple(rules), stale_lists=Duration(stale_lists))
+        return FaultSchedule(rules=tuple(rules), stale_lists=Duration(stale_lists))
 
 
 def once(fault: Any, times: int = 1) -> Trouble:

@@ -9,7 +9,7 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from bot.basics.vocabulary import Duration, Language
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, LateWrite, Rule, TimeoutAfter, WebhookRates
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, LateWrite, Rule, TimeoutAfter, WebhookRates
 from bot.orchestrator.inputs import edit_conflict
 from bot.orchestrator.say.wording import TEXTS
 from bot.text.section import SectionContent
@@ -26,17 +26,17 @@ LATE_TWICE = "late twice"
 WAITS = range(1, 6) if LONG else (2, 5)
 """Steps between an edit and the next one."""
 PLANS = {
-    "none": FaultPlan(),
-    "lost answer": FaultPlan(rules=(Rule(TimeoutAfter(), "PATCH", "/issues/29"),)),
-    "late write": FaultPlan(rules=(Rule(LateWrite(Duration(8_000)), "PATCH", "/issues/29"),)),
-    LATE_TWICE: FaultPlan(rules=(Rule(LateWrite(Duration(15_000)), "PATCH", "/29", times=2),)),
-    "refused": FaultPlan(rules=(Rule(ErrorStatus(502), "PATCH", "/issues/29", times=2),)),
-    "late news": FaultPlan(webhooks=LATE, seed=7),
-    "lost news": FaultPlan(webhooks=LOST, seed=5),
+    "none": FaultSchedule(),
+    "lost answer": FaultSchedule(rules=(Rule(TimeoutAfter(), "PATCH", "/issues/29"),)),
+    "late write": FaultSchedule(rules=(Rule(LateWrite(Duration(8_000)), "PATCH", "/issues/29"),)),
+    LATE_TWICE: FaultSchedule(rules=(Rule(LateWrite(Duration(15_000)), "PATCH", "/29", times=2),)),
+    "refused": FaultSchedule(rules=(Rule(ErrorStatus(502), "PATCH", "/issues/29", times=2),)),
+    "late news": FaultSchedule(webhooks=LATE, seed=7),
+    "lost news": FaultSchedule(webhooks=LOST, seed=5),
 }
 
 
-def begun(plan: FaultPlan, *, replaced: bool) -> SectionHarness:
+def begun(plan: FaultSchedule, *, replaced: bool) -> SectionHarness:
     """A section is about to be written, or to be written anew."""
     harness = SectionHarness(SimulationSettings())
     harness.run_until_idle()
@@ -48,7 +48,7 @@ def begun(plan: FaultPlan, *, replaced: bool) -> SectionHarness:
     return harness
 
 
-def edited(plan: FaultPlan, moments: tuple[int, ...], *, replaced: bool = False) -> SectionHarness:
+def edited(plan: FaultSchedule, moments: tuple[int, ...], *, replaced: bool = False) -> SectionHarness:
     """A line is added after so many steps, the next one so many steps later."""
     harness = begun(plan, replaced=replaced)
     for nth, wait in enumerate(moments):
@@ -56,7 +56,7 @@ def edited(plan: FaultPlan, moments: tuple[int, ...], *, replaced: bool = False)
             harness.step()
         harness.add(f"line {nth}")
     harness.run_until_idle()
-    harness.world.faults = FaultPlan()
+    harness.world.faults = FaultSchedule()
     harness.wait(20 * 60_000)  # so that news that was lost is found missing and asked for
     harness.run_until_idle()
     return harness
@@ -106,9 +106,9 @@ def test_user_edits_racing_with_section_write_are_kept_or_conflict_is_reported(
 def test_later_user_edit_is_kept_and_overwritten_edit_gets_one_conflict_notice() -> None:
     told = [
         harness
-        for moment in range(steps(FaultPlan(), replaced=False))
+        for moment in range(steps(FaultSchedule(), replaced=False))
         for wait in WAITS
-        if (harness := edited(FaultPlan(), (moment, wait))).list_reply_texts(PLAN)
+        if (harness := edited(FaultSchedule(), (moment, wait))).list_reply_texts(PLAN)
     ]
 
     assert told
@@ -139,8 +139,8 @@ def test_body_restore_loops_when_earlier_restores_are_not_tracked(monkeypatch: p
 
 def quarrel() -> None:
     """Two edits within one second, of which GitHub does not tell which is the last, and a write of ours in between."""
-    for moment in range(steps(FaultPlan(), replaced=False)):
-        harness = begun(FaultPlan(), replaced=False)
+    for moment in range(steps(FaultSchedule(), replaced=False)):
+        harness = begun(FaultSchedule(), replaced=False)
         for nth in range(moment + 300):
             if nth in (moment, moment + 2):
                 harness.add(f"line {nth - moment}")
@@ -148,7 +148,7 @@ def quarrel() -> None:
         assert restored(harness) < 4, "a quarrel"
 
 
-def steps(plan: FaultPlan, replaced: bool) -> int:
+def steps(plan: FaultSchedule, replaced: bool) -> int:
     """How many things happen until the section stands and nothing is owed."""
     harness, count = begun(plan, replaced=replaced), 0
     while not harness.is_simulation_idle() and harness.step():

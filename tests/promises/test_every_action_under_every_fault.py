@@ -16,7 +16,7 @@ from bot.features.pulls.merging.workers.write import MergePull
 from bot.github.writes import maintained_comment, reply
 from bot.github.writes.own_comments import Found
 from bot.github.writes.task import GivenUp, WritePerformed, WriteTask, WriteTimeouts
-from bot.lab.sandbox.faults import FaultPlan, LateWrite
+from bot.lab.sandbox.faults import FaultSchedule, LateWrite
 from bot.lab.sandbox.wire import Observer
 from bot.orchestrator.act.write_table import index_write_kinds
 from tests.conformance.github_schema import GitHubSchema
@@ -111,7 +111,7 @@ def test_retrying_broken_request_without_delay_creates_duplicate_comment(case: s
 
 def test_missing_reactions_api_fails_the_reaction_but_not_the_reply() -> None:
     stage = ActionHarness()
-    stage.inject_faults(FaultPlan(reactions_missing=True))
+    stage.inject_faults(FaultSchedule(reactions_missing=True))
 
     reaction, answer = stage.do(a_reaction(stage)), stage.do(a_reply(stage))
 

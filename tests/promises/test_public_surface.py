@@ -34,7 +34,7 @@ from bot.crews import answers, port, settings, tape
 from bot.github.port import Call, GitHubAnswer
 from bot.lab.sandbox import journal
 from bot.lab.sandbox.acts import ACT_TYPES
-from bot.lab.sandbox.faults import FaultPlan
+from bot.lab.sandbox.faults import FaultSchedule
 from bot.lab.simulation.options import Options
 from bot.log.history import Vote
 from bot.messaging.bus import queue
@@ -77,7 +77,7 @@ SENT: dict[str, Any] = {
     "pbft stored": pbft_storage.Hard | pbft_storage.Promise | pbft_storage.Done,
     "raft": raft.RaftMessage,
     "raft checkpoint": RaftSnapshot,
-    "sandbox faults": FaultPlan,
+    "sandbox faults": FaultSchedule,
     "sandbox journal": journal.Entry,
     "simulation options": Options,
     "tokens file": ApiTokenGrant,

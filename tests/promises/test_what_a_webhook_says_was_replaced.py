@@ -10,7 +10,7 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from bot.basics.vocabulary import Language
-from bot.lab.sandbox.faults import FaultPlan, WebhookRates
+from bot.lab.sandbox.faults import FaultSchedule, WebhookRates
 from bot.lab.sandbox.wire import Webhook
 from bot.orchestrator.say.wording import TEXTS
 from bot.text.markdown.blocks import normalize_newlines
@@ -34,9 +34,11 @@ WRONG: dict[str, Field] = {
     "cut off": lambda said, _: said[: len(said) // 2],
 }
 NEWS = {
-    "in time": FaultPlan(),
-    "late, twice, out of order": FaultPlan(webhooks=WebhookRates(delayed=0.5, reordered=0.3, duplicated=0.3), seed=7),
-    "lost": FaultPlan(webhooks=WebhookRates(dropped=0.5), seed=5),
+    "in time": FaultSchedule(),
+    "late, twice, out of order": FaultSchedule(
+        webhooks=WebhookRates(delayed=0.5, reordered=0.3, duplicated=0.3), seed=7
+    ),
+    "lost": FaultSchedule(webhooks=WebhookRates(dropped=0.5), seed=5),
 }
 
 
@@ -66,7 +68,7 @@ class Misled(SectionHarness):
     def rest(self) -> None:
         """Until nothing is owed, and what was lost on the way has come again."""
         self.run_until_idle()
-        self.world.faults = FaultPlan()
+        self.world.faults = FaultSchedule()
         self.wait(20 * 60_000)
         self.run_until_idle()
 

@@ -12,7 +12,7 @@ from bot.config.policy import parse_policy
 from bot.github.writes.marker import strip_marker
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import Effect
-from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan
+from bot.lab.sandbox.faults import NO_FAULTS, FaultSchedule
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.records import Comment
 from bot.lab.sandbox.model.store import Store
@@ -123,7 +123,7 @@ class ReplicaHarness(VirtualReplica):
     def __init__(
         self,
         course: SimulationSettings | None = None,
-        plan: FaultPlan = NO_FAULTS,
+        plan: FaultSchedule = NO_FAULTS,
         *,
         observer: Observer | None = None,
         policy: Policy | None = build_test_policy(),

@@ -5,7 +5,7 @@ import re
 import pytest
 
 from bot.features.plans.drafts.writers import master_progress
-from bot.features.plans.rollup import write_planning
+from bot.features.plans.rollup import write_preparation
 from bot.features.pulls.checks import follow_up
 from bot.features.upkeep.config_files.watcher import ConfigFileWatcher
 from bot.orchestrator.inputs import text_parsing
@@ -45,7 +45,7 @@ def test_a_roll_up_that_cannot_be_rendered_is_parked_once_and_written_after_a_re
     harness = ReplicaHarness()
     harness.run_until_idle()
     with pytest.MonkeyPatch.context() as patch:
-        plant_exception(patch, write_planning, "render_roll_up", lambda *_: True)
+        plant_exception(patch, write_preparation, "render_roll_up", lambda *_: True)
         for where in ("WAZAA#30", "WAZAA#31"):
             harness.comment("tom", where, "Part of #29")
             harness.run_until_idle()

@@ -6,7 +6,7 @@ from bot.basics.vocabulary import DAY, HOUR
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import CrewRequest, Finished, Step
 from bot.crews.settings import DEFAULT_DAY_BUDGET as DAY_BUDGET
-from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultPlan, Rule, TimeoutAfter
+from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultSchedule, Rule, TimeoutAfter
 from bot.orchestrator.inputs.reply_limit import MAX_REPLIES_PER_HOUR
 from bot.record.draft import DraftAuthorKind, ModelUsage
 from bot.record.payload import Done
@@ -75,7 +75,7 @@ def test_two_hour_mute_ends_on_time_after_the_clock_is_set_back(restarted: bool)
 @RESTARTED
 def test_failed_reply_is_retried_within_the_maximum_backoff_after_the_clock_is_set_back(restarted: bool) -> None:
     harness = wrong()
-    harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(503), path="/comments$", times=1_000),))
+    harness.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(503), path="/comments$", times=1_000),))
     assert not answers(harness)
     harness.wait(HOUR)
     harness.world.faults = NO_FAULTS
@@ -89,7 +89,7 @@ def test_failed_reply_is_retried_within_the_maximum_backoff_after_the_clock_is_s
 def test_timed_out_reply_is_not_posted_twice_after_the_clock_is_set_back(restarted: bool) -> None:
     harness = wrong()
     set_right(harness, restarted=restarted)
-    harness.world.faults = FaultPlan(rules=(Rule(TimeoutAfter(), path="/comments$"),))
+    harness.world.faults = FaultSchedule(rules=(Rule(TimeoutAfter(), path="/comments$"),))
     harness.comment("tom", PLAN, "/ecos help")
     while not harness.list_reply_texts(PLAN):
         harness.step()

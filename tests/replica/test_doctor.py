@@ -4,7 +4,7 @@ from copy import replace
 
 import pytest
 
-from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultSchedule, Rule
 from tests.replica.harness import ReplicaHarness
 
 pytestmark = pytest.mark.slow
@@ -18,7 +18,7 @@ def asked(harness: ReplicaHarness, by: str = "anna") -> str:
     return harness.list_reply_texts(PLAN)[-1]
 
 
-def settled(plan: FaultPlan = NO_FAULTS) -> ReplicaHarness:
+def settled(plan: FaultSchedule = NO_FAULTS) -> ReplicaHarness:
     return ReplicaHarness(plan=plan).run_until_idle()
 
 
@@ -45,7 +45,7 @@ def test_doctor_lists_missing_permissions_and_events_until_they_are_granted() ->
 
 def test_doctor_reports_no_false_problems_when_github_answers_502() -> None:
     away = Rule(ErrorStatus(502), "GET", "/app/installations/[0-9]+$", times=3)
-    harness = settled(FaultPlan((away,)))
+    harness = settled(FaultSchedule((away,)))
 
     assert "Nothing to fix" in asked(harness)
     assert [line for line in harness.warnings if "502" in line]

@@ -8,7 +8,7 @@ import pytest
 from bot.basics.vocabulary import CommentId, Duration, Visibility
 from bot.github.writes.marker import build_reply_marker, find_marker, is_roll_up_marker
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rates, WebhookRates, chance, within
+from bot.lab.sandbox.faults import FaultSchedule, Rates, WebhookRates, chance, within
 from bot.lab.sandbox.model.records import Comment
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
@@ -53,7 +53,7 @@ def troubled(seed: int) -> ReplicaHarness:
     rates = Rates(0.05, 0.02, 0.02, 0.03, 0.03, 0.03)
     webhooks = WebhookRates(0.2, 0.2, 0.2, longest_delay=Duration(5_000))
     calm = seed % 4 == 0
-    plan = FaultPlan(rates=Rates() if calm else rates, webhooks=webhooks, stale_lists=Duration(3_000), seed=seed)
+    plan = FaultSchedule(rates=Rates() if calm else rates, webhooks=webhooks, stale_lists=Duration(3_000), seed=seed)
     crashes = frozenset(within(400, seed, "crash", nth) for nth in range(seed % 5))
     return ReplicaHarness(SimulationSettings(seed=seed, crashes=crashes), plan)
 

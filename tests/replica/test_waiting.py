@@ -4,7 +4,7 @@ import pytest
 
 from bot.basics.vocabulary import HOUR
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from tests.orchestrator.act.older_servers_harness import FOR_EVER, run_with_missing_endpoint
 from tests.replica.harness import ReplicaHarness
 
@@ -28,7 +28,7 @@ def harness() -> ReplicaHarness:
 
 def test_wait_metric_of_a_failing_update_counts_from_its_first_failure_despite_changes(harness: ReplicaHarness) -> None:
     refused = [Rule(ErrorStatus(502), method, "/comments", times=FOR_EVER) for method in ("POST", "PATCH")]
-    harness.world.faults = FaultPlan(rules=tuple(refused))
+    harness.world.faults = FaultSchedule(rules=tuple(refused))
     for _ in range(12):
         harness.create_issue("tom", "WAZAA", "More", "Part of #29")
         harness.wait(20 * MINUTE)
@@ -49,7 +49,7 @@ def test_wait_metric_ignores_writes_held_back_by_a_mute(harness: ReplicaHarness)
 
 def test_wait_metric_ignores_events_of_a_suspended_installation(harness: ReplicaHarness) -> None:
     missing = Rule(ErrorStatus(502), "GET", "/permission$", times=FOR_EVER)
-    harness.world.faults = FaultPlan(rules=(missing,))
+    harness.world.faults = FaultSchedule(rules=(missing,))
     harness.comment("anna", "WAZAA#29", "/ecos help")
     harness.wait(MINUTE)
     assert set(hours(harness)) == {"events"}

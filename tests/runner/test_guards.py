@@ -11,7 +11,7 @@ from bot.basics.vocabulary import RepoName
 from bot.features.agents.runs.bookings.limits import list_running_bookings
 from bot.lab.runs.lab import PROFILE, TOKEN, USER
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.record.clients import AgentAttemptEnding
 from bot.runner.attempt import claim
 from bot.runner.attempt.executor import AttemptExecutor
@@ -132,11 +132,11 @@ async def test_workspace_is_removed_only_if_github_confirms_that_its_issue_has_e
     lab.act(acts.CloseIssue(USER, RepoName("shop", "api"), 1))
     await lab.stage.rest()
 
-    lab.stage.world.faults = FaultPlan((Rule(ErrorStatus(502), method="GET", path="issues/1$", times=9),))
+    lab.stage.world.faults = FaultSchedule((Rule(ErrorStatus(502), method="GET", path="issues/1$", times=9),))
     await machine.run_once("true")
     assert file.exists()
 
-    lab.stage.world.faults = FaultPlan()
+    lab.stage.world.faults = FaultSchedule()
     await machine.run_once("true")
     assert not file.exists()
     assert any("Unpublished work on shop/api#1 is kept" in event.detail for event in machine.events)

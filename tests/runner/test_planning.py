@@ -15,7 +15,7 @@ from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.tools.operations import ADD_AGENT
 from bot.features.oversight.awareness.stage.usage import sum_plan_usage
 from bot.lab.runs.lab import PROFILE, TOKEN
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.record.readings import InputFile
 from bot.runner.agents.profile_keys import SharedPaths
 from bot.runner.jobs.local import LocalProfiles
@@ -297,7 +297,7 @@ async def test_planner_gets_the_users_of_a_library_and_goes_on_without_one_that_
             planner.write_file(user, "requirements.txt", f"api @ git+{world.store.links.web}/shop/api.git\n")
         planner.script(build_answer())
         await planner.ask()
-        world.faults = FaultPlan(rules=(Rule(ErrorStatus(500), "GET", "/repos/shop/web$", times=99),))
+        world.faults = FaultSchedule(rules=(Rule(ErrorStatus(500), "GET", "/repos/shop/web$", times=99),))
         await planner.serve()
         proposal = await planner.read_reply()
 

@@ -6,7 +6,7 @@ from copy import replace
 import pytest
 
 from bot.lab.runs.lab import PROFILE
-from bot.lab.sandbox.faults import FaultPlan, Rule, TooQuick
+from bot.lab.sandbox.faults import FaultSchedule, Rule, TooQuick
 from bot.record.clients import AgentAttemptEnding
 from bot.runner.github.limit_gate import LimitGate
 from bot.runner.slots import AgentRunner
@@ -21,7 +21,7 @@ WAIT = "ecos waits for GitHub's rate limit on new issues, pull requests or comme
 
 
 def refuse_pull_request(machine: RunnerMachine, seconds: int) -> None:
-    machine.lab.stage.world.faults = FaultPlan(rules=(Rule(TooQuick(seconds), path="/pulls$"),))
+    machine.lab.stage.world.faults = FaultSchedule(rules=(Rule(TooQuick(seconds), path="/pulls$"),))
 
 
 async def run_command(machine: RunnerMachine, *words: str) -> str:

@@ -16,7 +16,7 @@ from bot.preflight.texts import describe_settings
 from bot.runner.agents.profiles import load_script
 from bot.runner.jobs.offered_profiles import offer_profile
 from bot.runner.slots import AgentRunner
-from bot.runner_api.preflight import PlannedAgent, PlannedCommands, Preflight
+from bot.runner_api.preflight import ExpectedAgent, ExpectedCommands, Preflight
 from bot.runner_api.runs import Next, ProfileLimits
 from tests.runner.machine import open_machine
 from tests.runner_calls import EVERYBODY
@@ -147,8 +147,8 @@ def test_script_is_refused_as_the_agent_of_ecos_up(tmp_path):
 
 def test_preflight_promises_a_script_one_attempt_and_no_search_for_commands():
     preflight = Preflight(
-        agents=(PlannedAgent("fix", ProfileLimits(attempts=3), is_connected=True),),
-        commands=(PlannedCommands("fix", "shop/api", (), ()),),
+        agents=(ExpectedAgent("fix", ProfileLimits(attempts=3), is_connected=True),),
+        commands=(ExpectedCommands("fix", "shop/api", (), ()),),
         scripts=("fix",),
     )
 
@@ -157,7 +157,7 @@ def test_preflight_promises_a_script_one_attempt_and_no_search_for_commands():
 
 
 def test_preflight_calls_a_profile_that_is_no_script_an_agent():
-    preflight = Preflight(agents=(PlannedAgent("kilo", ProfileLimits(attempts=3), is_connected=True),))
+    preflight = Preflight(agents=(ExpectedAgent("kilo", ProfileLimits(attempts=3), is_connected=True),))
     assert describe_settings(preflight)[0].startswith("Agent kilo, ")
 
 

@@ -6,7 +6,7 @@ from copy import replace
 
 import pytest
 
-from bot.runner.agents.names_request import MAX_REPORT_BYTES, plan_request
+from bot.runner.agents.names_request import MAX_REPORT_BYTES, build_names_request
 from bot.runner.agents.suite_command import run_test_command
 from bot.system.code_pages import decode_program_output
 from bot.toolchains.project_command import ProjectCommand
@@ -68,17 +68,17 @@ async def test_green_suite_that_refuses_the_options_stays_green(job):
 
 def test_project_with_a_report_of_its_own_is_not_asked_for_another(job):
     (job.workspace / "pytest.ini").write_text("[pytest]\naddopts = --junitxml=own.xml")
-    assert plan_request(job, ProjectCommand(PYTEST)).report_path is None
+    assert build_names_request(job, ProjectCommand(PYTEST)).report_path is None
 
 
 def test_wrapper_without_the_folder_of_files_gets_no_path_into_it(job):
     job = replace(job, profile=replace(job.profile, wrapper=("sandbox",)))
-    assert plan_request(job, ProjectCommand(("make",))).report_path is None
+    assert build_names_request(job, ProjectCommand(("make",))).report_path is None
 
 
 def test_options_for_pytest_continue_those_of_the_command(job):
     command = ProjectCommand(("make",), variables=(("PYTEST_ADDOPTS", "-x"),))
-    job = replace(job.prepare_for(command), added_options=plan_request(job, command).added_options)
+    job = replace(job.prepare_for(command), added_options=build_names_request(job, command).added_options)
     assert job.build_environment(agent=False)["PYTEST_ADDOPTS"].startswith("-x --continue-on-collection-errors")
 
 
@@ -87,10 +87,10 @@ def test_options_for_pytest_continue_those_of_the_command(job):
 def test_only_a_whole_regular_file_is_a_report(job, fault):
     if fault in ("link", "pipe") and not hasattr(os, "mkfifo"):
         pytest.skip("needs links and pipes")
-    request = plan_request(job, ProjectCommand(PYTEST))
+    request = build_names_request(job, ProjectCommand(PYTEST))
     path = request.report_path
     assert request.read_report() is None
-    assert path != plan_request(job, ProjectCommand(PYTEST)).report_path
+    assert path != build_names_request(job, ProjectCommand(PYTEST)).report_path
     if fault == "folder":
         path.mkdir()
     elif fault == "pipe":
@@ -113,7 +113,7 @@ def test_only_a_whole_regular_file_is_a_report(job, fault):
 def test_paths_start_at_the_commands_folder_wherever_pytest_has_its_settings(
     job, folder, arguments, reported, expected
 ):
-    request = plan_request(job, ProjectCommand((*PYTEST, *arguments), folder))
+    request = build_names_request(job, ProjectCommand((*PYTEST, *arguments), folder))
     module = reported.removesuffix(".py").replace("/", ".")
     request.report_path.write_text(
         f'<testsuite><testcase classname="{module}" name="b" file="{reported}"/></testsuite>'

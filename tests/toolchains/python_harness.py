@@ -112,7 +112,7 @@ class Projects:
             library = build_library(name, read_texts(self.folder / name))
             stand_ins += (StandIn(pin, library, self.folder / name, COMMIT) for pin in find_pins(files, library))
         toolchain = get_toolchain(stand_ins[0].pin.toolchain)
-        link = toolchain.plan_link(LinkRequest(self.app, files, setup, stand_ins, is_like_pins))
+        link = toolchain.prepare_link(LinkRequest(self.app, files, setup, stand_ins, is_like_pins))
         write_files(self.app, link.files)
         self.variables = link.variables
         self.check(*setup, *link.commands)
@@ -134,7 +134,7 @@ class Projects:
                     (self.app / locate_build(pin.package)).mkdir(parents=True)
                     write_wheel(self.folder / name / pin.folder, self.app / locate_build(pin.package))
         toolchain = get_toolchain(targets[0].pin.toolchain)
-        move = toolchain.plan_moves(MoveRequest(self.app, before, self.kit.setup, targets, tried_locks or {}))
+        move = toolchain.prepare_moves(MoveRequest(self.app, before, self.kit.setup, targets, tried_locks or {}))
         if obstacle := move.conflict or "".join(move.refusals.values()):
             return subprocess.CompletedProcess((), 1, obstacle)
         write_files(self.app, {**move.edits, **move.files})

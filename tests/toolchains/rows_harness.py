@@ -122,7 +122,7 @@ class Workbench:
             commit = self.kit.run(self.locate(name), "git", "rev-parse", "HEAD").strip()
             stand_ins += (StandIn(pin, self.read_library(name), sibling, commit) for pin in self.find_pins(name))
         row = get_toolchain(stand_ins[0].pin.toolchain)
-        link = row.plan_link(LinkRequest(tree, self.read_files(tree), self.kit.setup, stand_ins, is_like_pins))
+        link = row.prepare_link(LinkRequest(tree, self.read_files(tree), self.kit.setup, stand_ins, is_like_pins))
         write_files(tree, link.files)
         with self.add_variables(link.variables):
             for command in (
@@ -138,7 +138,9 @@ class Workbench:
     ) -> Mapping[str, str]:
         """Move the pins in the checkout ``tree``, and stage the result. Return the variables of the move."""
         row = get_toolchain(targets[0].pin.toolchain)
-        move = row.plan_moves(MoveRequest(tree, self.read_files(tree), self.kit.setup, targets, tried_locks, **options))
+        move = row.prepare_moves(
+            MoveRequest(tree, self.read_files(tree), self.kit.setup, targets, tried_locks, **options)
+        )
         assert not move.conflict, f"The move failed: {move.conflict}"
         assert not move.refusals, f"The move failed: {move.refusals}"
         write_files(tree, {**move.edits, **move.files})

@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 
-from bot.toolchains.earlier_suite.plan import EarlierSuite, list_unread_files, plan_earlier_suite
+from bot.toolchains.earlier_suite.selection import EarlierSuite, list_unread_files, prepare_earlier_suite
 from bot.toolchains.project_command import place_in_root
 from bot.toolchains.suites.change import Change, CommitFiles
 
@@ -15,4 +15,4 @@ def plan(command: str, before: Mapping[str, str], edits: Mapping[str, str | None
         for path in unread:
             change.before.contents[path] = before.get(path, "").encode()
             change.after.contents[path] = after.get(path, "").encode()
-    return plan_earlier_suite(change)
+    return prepare_earlier_suite(change)

@@ -18,7 +18,7 @@ def test_pin_in_requirements_moves_and_the_file_keeps_its_encoding(encoding):
     files = ProjectFiles(names={path}, texts={path: decode_manifest(path, content)})
 
     targets = [MoveTarget(pin, LIBRARY, "1.1.0") for pin in find_pins(files, LIBRARY)]
-    move = get_toolchain("pip").plan_moves(MoveRequest(PurePath(), files, (), targets))
+    move = get_toolchain("pip").prepare_moves(MoveRequest(PurePath(), files, (), targets))
 
     expected = "lib==1.1.0\r\nsix==1.16.0\r\n".encode(encoding)
     assert encode_manifest(path, move.edits[path], content) == expected

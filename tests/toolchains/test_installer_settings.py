@@ -37,7 +37,7 @@ def test_move_gets_the_options_with_which_the_set_up_chooses_packages(setup, opt
     program = setup.split()[0]
     target = MoveTarget(Pin(program, "lib", PinKind.RELEASE, "1.0.0"), Library("acme/lib", ProjectFiles()), "1.1.0")
 
-    move = get_toolchain(program).plan_moves(MoveRequest(PurePath("tree"), FILES, [tuple(setup.split())], [target]))
+    move = get_toolchain(program).prepare_moves(MoveRequest(PurePath("tree"), FILES, [tuple(setup.split())], [target]))
 
     command = next(command for command in move.commands if command[0] == program)
     assert [word for word in command if word in (*options, "--omit=dev")] == options

@@ -10,7 +10,7 @@ from bot.toolchains.node import link_sources as node_sources
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.python import named_sources as python_sources
 from bot.toolchains.python.build_requirements import list_unusual_build_requirements
-from bot.toolchains.python.link_sources import list_index_options, plan_sources
+from bot.toolchains.python.link_sources import choose_sources, list_index_options
 from bot.toolchains.source_files import format_set_up
 from bot.toolchains.sources import NAMESAKE_WARNING, Source, may_lose_any
 from bot.toolchains.table import add_link_to_setup, find_pins, get_toolchain
@@ -335,7 +335,7 @@ def is_refused(app, library, setup=""):
     library = build_library("lib", library, setup=setup)
     pin = find_pins(files, library)[0]
     request = LinkRequest(PurePath("app"), files, (), [StandIn(pin, library, PurePath("lib"), COMMIT)])
-    link = get_toolchain(pin.toolchain).plan_link(request)
+    link = get_toolchain(pin.toolchain).prepare_link(request)
     assert link.may_lose_sources == bool(link.commands)
     return any(NAMESAKE_WARNING in command[-1] for command in link.commands)
 
@@ -414,7 +414,7 @@ def test_only_uv_keeps_the_sources_of_a_moved_pin_and_only_of_a_commit(uses_uv, 
 
     def list_sourced(*, is_like_pins):
         request = LinkRequest(PurePath("app"), build_files({}), (), [stand_in], is_like_pins)
-        return plan_sources(request, (), uses_uv=uses_uv).sourced
+        return choose_sources(request, (), uses_uv=uses_uv).sourced
 
     assert list_sourced(is_like_pins=False) == {"base"}
     assert list_sourced(is_like_pins=True) == ({"base"} if is_kept else set())

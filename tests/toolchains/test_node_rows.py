@@ -88,11 +88,11 @@ def test_lower_bound_of_a_node_range_is_raised(old, new):
     assert move_specifier(old, "2.1.0") == new
 
 
-def plan_moves(texts, target, tried_locks=None, **options):
+def prepare_moves(texts, target, tried_locks=None, **options):
     files = build_files(texts)
     targets = [MoveTarget(pin, LIBRARY, target, **options) for pin in find_pins(files, LIBRARY)]
     request = MoveRequest(PurePath("app"), files, (), targets, tried_locks or {})
-    return get_toolchain(targets[0].pin.toolchain).plan_moves(request)
+    return get_toolchain(targets[0].pin.toolchain).prepare_moves(request)
 
 
 @pytest.mark.parametrize("lock", [{}, PNPM])
@@ -100,7 +100,7 @@ def plan_moves(texts, target, tried_locks=None, **options):
     ("specifier", "target"), [(">=1 <2", "2.0.0"), (">=1 <1.1", ""), (">=1.1 <=1.1.0", ""), ("<2", "2.0.0")]
 )
 def test_upper_bound_below_a_release_or_a_local_build_is_a_conflict(lock, specifier, target):
-    move = plan_moves(depend_on(specifier) | lock, target)
+    move = prepare_moves(depend_on(specifier) | lock, target)
     assert specifier in move.conflict
     assert (move.edits, move.commands) == ({}, ())
 
@@ -108,18 +108,18 @@ def test_upper_bound_below_a_release_or_a_local_build_is_a_conflict(lock, specif
 @pytest.mark.parametrize(("key", "lock"), [("overrides", {}), ("resolutions", PNPM)])
 def test_overridden_package_is_refused_and_the_other_moves(key, lock):
     manifest = {"dependencies": {"lib": "1.0.0", "core": "1.0.0"}, key: {"lib": "1.0.0"}}
-    move = plan_moves({"package.json": json.dumps(manifest)} | lock, "1.1.0")
+    move = prepare_moves({"package.json": json.dumps(manifest)} | lock, "1.1.0")
     assert list(move.refusals) == ["lib"]
     assert json.loads(move.edits["package.json"])["dependencies"] == {"lib": "1.0.0", "core": "1.1.0"}
 
 
 def test_branch_without_a_lock_file_needs_no_move():
-    assert plan_moves(depend_on("acme/lib#main"), NEW, follows_branch=True) == PinMove()
+    assert prepare_moves(depend_on("acme/lib#main"), NEW, follows_branch=True) == PinMove()
 
 
 def test_tried_lock_with_the_build_of_a_kept_pin_is_not_used():
     tried = json.dumps({"packages": {"node_modules/kept": {"resolved": f"file:{MOVE_FOLDER}/node/kept.tgz"}}})
-    move = plan_moves(write_npm("1.0.0"), "1.1.0", {"package-lock.json": tried})
+    move = prepare_moves(write_npm("1.0.0"), "1.1.0", {"package-lock.json": tried})
     assert "kept.tgz" not in str(move.files)
 
 
@@ -132,7 +132,7 @@ def test_permission_to_build_moves_with_its_commit_but_to_no_other_repository():
     def accepts(texts):
         return get_toolchain("pnpm").moves_only_pins(build_files(write(OLD)), build_files(texts), ["lib"])
 
-    assert plan_moves(write(OLD), NEW).edits == write(NEW)
+    assert prepare_moves(write(OLD), NEW).edits == write(NEW)
     assert accepts(write(NEW))
     for path, text in write(NEW, "else").items():
         assert not accepts(write(NEW) | {path: text})
@@ -146,7 +146,7 @@ def test_grouped_catalog_and_permissions_move_but_keep_their_options():
         before, after = (build_files({"pnpm-workspace.yaml": each}) for each in (old, text))
         return get_toolchain("pnpm").moves_only_pins(before, after, ["lib"])
 
-    assert plan_moves(depend_on("catalog:") | {"pnpm-workspace.yaml": old}, "1.1.0").edits == {
+    assert prepare_moves(depend_on("catalog:") | {"pnpm-workspace.yaml": old}, "1.1.0").edits == {
         "pnpm-workspace.yaml": new
     }
     assert accepts(new)

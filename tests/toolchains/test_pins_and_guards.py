@@ -26,10 +26,10 @@ LIBRARY = Library(
 )
 
 
-def plan_moves(texts, target, library=LIBRARY, **options):
+def prepare_moves(texts, target, library=LIBRARY, **options):
     files = build_files(texts)
     targets = [MoveTarget(pin, library, target, **options) for pin in find_pins(files, library)]
-    return get_toolchain(targets[0].pin.toolchain).plan_moves(MoveRequest(PurePath("app"), files, (), targets))
+    return get_toolchain(targets[0].pin.toolchain).prepare_moves(MoveRequest(PurePath("app"), files, (), targets))
 
 
 def require(version, rest=""):
@@ -98,7 +98,7 @@ def test_cargo_git_pin_moves_in_each_layout_and_gets_no_lock_file(old, new):
     before = build_files({"Cargo.toml": old})
     cargo = get_toolchain("cargo")
 
-    move = plan_moves(before.texts, NEW)
+    move = prepare_moves(before.texts, NEW)
 
     assert (move.edits, move.commands) == ({"Cargo.toml": new}, ())
     assert cargo.moves_only_pins(before, build_files(move.edits), ["lib"])
@@ -193,7 +193,7 @@ def test_go_guard_lets_a_fork_change_only_its_version(new, expected):
 
 
 def test_go_module_that_the_workspace_replaces_is_refused():
-    move = plan_moves(require("v1.0.0") | {"go.work": f"use .\nreplace {MODULE} => {MODULE} v1.0.1"}, "1.1.0")
+    move = prepare_moves(require("v1.0.0") | {"go.work": f"use .\nreplace {MODULE} => {MODULE} v1.0.1"}, "1.1.0")
     assert ([*move.refusals], move.commands) == ([MODULE], ())
 
 
@@ -206,19 +206,19 @@ def build_crate(version):
     ("requirement", "is_conflict"), [(">=1, <1.1", True), ("<=1.1.1", True), ("<=1.1", False), ("=1.0.0", False)]
 )
 def test_cargo_upper_bound_that_excludes_a_release_or_local_build_is_a_conflict(target, requirement, is_conflict):
-    move = plan_moves({"Cargo.toml": f'[dependencies]\nlib = "{requirement}"'}, target, build_crate("1.1.2"))
+    move = prepare_moves({"Cargo.toml": f'[dependencies]\nlib = "{requirement}"'}, target, build_crate("1.1.2"))
     assert bool(move.conflict) is is_conflict
     assert "path" not in move.edits.get("Cargo.toml", "")
 
 
 def test_local_crate_counts_as_the_next_release_unless_its_version_is_too_low():
     texts = {"Cargo.toml": '[dependencies]\nlib = ">=1.0.0, <=1.0.0"'}
-    assert "excludes its next release" in plan_moves(texts, "", build_crate("1.0.0")).conflict
-    assert [*plan_moves(texts, "", build_crate("0.0.0")).refusals] == ["lib"]
+    assert "excludes its next release" in prepare_moves(texts, "", build_crate("1.0.0")).conflict
+    assert [*prepare_moves(texts, "", build_crate("0.0.0")).refusals] == ["lib"]
 
 
 def test_cargo_requirement_that_follows_a_branch_has_nothing_to_move_without_a_lock_file():
-    move = plan_moves({"Cargo.toml": f"[dependencies]\nlib = {{ {ADDRESS} }}"}, NEW, follows_branch=True)
+    move = prepare_moves({"Cargo.toml": f"[dependencies]\nlib = {{ {ADDRESS} }}"}, NEW, follows_branch=True)
     assert (move.edits, move.commands) == ({}, ())
 
 

@@ -80,7 +80,7 @@ MOVES = [
 
 
 def plan_move(row, files, pin, target, **options):
-    return row.plan_moves(
+    return row.prepare_moves(
         MoveRequest(PureWindowsPath("D:/app"), files, (), [MoveTarget(pin, LIBRARY, target, **options)])
     )
 
@@ -206,7 +206,7 @@ def test_link_runs_with_the_python_of_the_setup(install, python, needs_variable)
     stand_in = StandIn(find_pins(files, LIBRARY)[0], LIBRARY, PureWindowsPath("D:/trees/lib"), NEW)
     setup = [tuple(install.split()), ("make", "assets")]
 
-    link = Pip().plan_link(LinkRequest(PureWindowsPath("D:/trees/app"), files, setup, [stand_in]))
+    link = Pip().prepare_link(LinkRequest(PureWindowsPath("D:/trees/app"), files, setup, [stand_in]))
 
     assert link.commands[0][:-1] == tuple(python.split())
     assert ("PYTHONPATH" in link.variables) == needs_variable
@@ -452,4 +452,4 @@ def test_damaged_file_raises_nothing(manifest, position, length, insertion):
             plan_move(row, files, pin, "")
             plan_move(row, files, pin, NEW if pin.kind is PinKind.COMMIT else "1.2")
             stand_in = StandIn(pin, Library("acme/lib", files), PureWindowsPath("lib"), NEW)
-            row.plan_link(LinkRequest(PureWindowsPath("app"), files, (), [stand_in]))
+            row.prepare_link(LinkRequest(PureWindowsPath("app"), files, (), [stand_in]))

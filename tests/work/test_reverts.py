@@ -7,7 +7,7 @@ import pytest
 from bot.basics.vocabulary import HOUR
 from bot.features.pulls.branches.earlier_reverts import REVERTS_RULES_VERSION, EarlierReverts
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, WebhookRates
+from bot.lab.sandbox.faults import FaultSchedule, WebhookRates
 from bot.orchestrator.decide import decision_worker
 from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.orchestrator.inputs import pull_clues
@@ -321,7 +321,7 @@ def test_changelog_names_neither_the_reverted_work_nor_its_revert():
 
 @pytest.mark.parametrize("seed", range(6))
 def test_late_and_repeated_webhooks_polling_and_an_import_agree_on_what_is_reverted(seed):
-    faults = FaultPlan(webhooks=WebhookRates(duplicated=0.3, delayed=0.6, reordered=0.5), seed=seed)
+    faults = FaultSchedule(webhooks=WebhookRates(duplicated=0.3, delayed=0.6, reordered=0.5), seed=seed)
     for replica in (ReplicaHarness(plan=faults), PollingHarness()):
         choices = random.Random(seed)
         replica.edit_body("anna", PLAN, "- [ ] #31")

@@ -9,7 +9,7 @@ from bot.cli.client.ledger import LedgerView
 from bot.cli.init.files import InitAnswers
 from bot.cli.output.formatting import quote_lines, strip_github_markup
 from bot.cli.scan.session import ScanSession
-from bot.features.plans.rollup.write_planning import choose_roll_up_renderer
+from bot.features.plans.rollup.write_preparation import choose_roll_up_renderer
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.proposal import render_adoption_previews

@@ -23,7 +23,7 @@ PLACEHOLDER_WEBHOOK_URL = "https://example.com/webhooks"
 
 
 @dataclass(frozen=True, slots=True)
-class PlannedApp:
+class NewApp:
     """The GitHub App that ``ecos setup`` is about to register."""
 
     api: str

@@ -25,7 +25,7 @@ from bot.cli.new_app.account import AccountKind, fetch_account_kind
 from bot.cli.new_app.exchange import RegisteredApp
 from bot.cli.new_app.manifest import (
     MAX_APP_NAME_LENGTH,
-    PlannedApp,
+    NewApp,
     derive_api_url,
     derive_webhook_url,
     explain_why_public,
@@ -135,29 +135,29 @@ def setup_command(terminal: Terminal, /, **chosen: Any) -> None:
             "and nothing was "
             "changed: name another folder in ECOS_DATA_DIR, or replace the App with --replace"
         )
-    dashboard_url, dashboard_settings = _plan_dashboard(options, environment)
-    planned = replace(_plan_app(options, settings), dashboard=dashboard_url)
-    planned = replace(planned, kind=_fetch_owner_kind(planned), may_merge=choose_merging(options.merge))
+    dashboard_url, dashboard_settings = _configure_dashboard(options, environment)
+    new_app = replace(_describe_new_app(options, settings), dashboard=dashboard_url)
+    new_app = replace(new_app, kind=_fetch_owner_kind(new_app), may_merge=choose_merging(options.merge))
     needs_policy = not existing_files and first_policy.needs_first_policy(settings)
     propose_updates = needs_policy and choose_updates(options.propose_updates)
-    if (reason := explain_why_public(planned.owners, options.org)) and not options.public:
+    if (reason := explain_why_public(new_app.owners, options.org)) and not options.public:
         print_safe_text(
             f"The App will be public, since {reason}: a private one can be installed only on its owner's account. "
             "ecos ignores accounts that ecosystem.yml does not list.\n"
         )
-    if not planned.hook:
+    if not new_app.hook:
         print_safe_text("Without --url the App's webhook is off, and ecos asks GitHub for changes.\n")
-    app = asyncio.run(_register_app(planned, options, settings, environment, dashboard_settings))
+    app = asyncio.run(_register_app(new_app, options, settings, environment, dashboard_settings))
     new_policy = None
     if needs_policy:
         try:
             new_policy = first_policy.write_first_policy(
-                settings.data_dir, app.owner, planned, propose_updates=propose_updates
+                settings.data_dir, app.owner, new_app, propose_updates=propose_updates
             )
         except Misconfigured as error:  # The App exists now, so its next steps must still be shown.
             print_safe_text(f"{error}.", err=True)
-    policy_steps = [*_list_policy_steps(planned, settings, new_policy, propose_updates=options.propose_updates)]
-    _show_next_steps(app, planned, settings, terminal.environment, policy_steps)
+    policy_steps = [*_list_policy_steps(new_app, settings, new_policy, propose_updates=options.propose_updates)]
+    _show_next_steps(app, new_app, settings, terminal.environment, policy_steps)
 
 
 def choose_merging(option: bool | None) -> bool:
@@ -174,13 +174,13 @@ def choose_updates(option: bool | None) -> bool:
     return has_terminal() and click.confirm(_UPDATES_QUESTION, err=True)
 
 
-def _plan_app(options: Options, settings: Settings) -> PlannedApp:
+def _describe_new_app(options: Options, settings: Settings) -> NewApp:
     """Describe the App to register, from the options and the policy's owners. Raises Misconfigured."""
     owners = settings.policy.owners if settings.policy else ()
     if len(options.name) > MAX_APP_NAME_LENGTH:
         raise Misconfigured(f"--name has {len(options.name)} characters: GitHub takes {MAX_APP_NAME_LENGTH} at most")
     owner = options.org or next(iter(owners), "")
-    return PlannedApp(
+    return NewApp(
         api=settings.github_api_url,
         pages=settings.github_url,
         hook=derive_webhook_url(options.url, settings.github_url) if options.url is not None else "",
@@ -191,22 +191,22 @@ def _plan_app(options: Options, settings: Settings) -> PlannedApp:
     )
 
 
-def _fetch_owner_kind(planned: PlannedApp) -> AccountKind:
+def _fetch_owner_kind(new_app: NewApp) -> AccountKind:
     """Ask GitHub whether the App's future owner is a person or an organization.
 
     Raises Misconfigured if ``--org`` names a person, since GitHub would then show a page that says only 404.
     """
-    login = planned.org or next(iter(planned.owners), "")
-    kind = asyncio.run(fetch_account_kind(planned.api, login)) if login else AccountKind.UNKNOWN
-    if planned.org and kind is AccountKind.PERSON:
+    login = new_app.org or next(iter(new_app.owners), "")
+    kind = asyncio.run(fetch_account_kind(new_app.api, login)) if login else AccountKind.UNKNOWN
+    if new_app.org and kind is AccountKind.PERSON:
         raise Misconfigured(
-            f"--org: {planned.org} is a personal account, not an organization: leave out --org, "
-            f"and sign in on GitHub as {planned.org}"
+            f"--org: {new_app.org} is a personal account, not an organization: leave out --org, "
+            f"and sign in on GitHub as {new_app.org}"
         )
     return kind
 
 
-def _plan_dashboard(options: Options, environment: Mapping[str, str]) -> tuple[str, dict[str, str]]:
+def _configure_dashboard(options: Options, environment: Mapping[str, str]) -> tuple[str, dict[str, str]]:
     """Return the dashboard's URL, to which GitHub redirects users after sign-in, and the settings that turn it on."""
     port = environment.get(dashboard.PORT_VARIABLE) or dashboard.SUGGESTED_DASHBOARD_PORT
     if not options.dashboard:
@@ -218,17 +218,17 @@ def _plan_dashboard(options: Options, environment: Mapping[str, str]) -> tuple[s
 
 
 async def _register_app(
-    planned: PlannedApp,
+    new_app: NewApp,
     options: Options,
     settings: Settings,
     environment: Mapping[str, str],
     extra_settings: Mapping[str, str],
 ) -> RegisteredApp:
     """Serve the local setup page until the App is registered and stored, and return the App."""
-    extra_settings = {**_build_extra_settings(planned, environment), **extra_settings}
+    extra_settings = {**_build_extra_settings(new_app, environment), **extra_settings}
     store_app = partial(_store_app, settings.data_dir, extra_settings, replace=options.replace)
     with _listen_on_loopback(options.port) as listener:
-        site = SetupSite(planned, get_socket_url(listener), settings.data_dir.absolute(), store_app, print_safe_text)
+        site = SetupSite(new_app, get_socket_url(listener), settings.data_dir.absolute(), store_app, print_safe_text)
         server = HttpServer(site.build_asgi_app())
         server_task = asyncio.create_task(server.serve(sockets=[listener]))
         _open_setup_page(site, environment)
@@ -247,7 +247,7 @@ async def _register_app(
             await server_task
 
 
-def _build_extra_settings(planned: PlannedApp, environment: Mapping[str, str]) -> Mapping[str, str]:
+def _build_extra_settings(new_app: NewApp, environment: Mapping[str, str]) -> Mapping[str, str]:
     """Return the settings to save that do not come with the App: GitHub's API URL, the policy's path and polling.
 
     The path of a policy inside the data folder is relative, since that folder may move.
@@ -258,11 +258,11 @@ def _build_extra_settings(planned: PlannedApp, environment: Mapping[str, str]) -
     policy = policy.relative_to(folder) if policy.is_relative_to(folder) else policy
     policy_setting = {"ECOS_ECOSYSTEM": str(policy)} if policy_text else {}
     poll_setting: dict[str, str] = {}
-    if not planned.hook:
+    if not new_app.hook:
         poll_setting[POLL_VARIABLE] = "yes"
     elif environment.get(POLL_VARIABLE):
         poll_setting[POLL_VARIABLE] = "no"
-    return {"ECOS_GITHUB_API_URL": planned.api, **policy_setting, **poll_setting}
+    return {"ECOS_GITHUB_API_URL": new_app.api, **policy_setting, **poll_setting}
 
 
 def _store_app(folder: Path, extra_settings: Mapping[str, str], app: RegisteredApp, *, replace: bool) -> None:
@@ -290,7 +290,7 @@ def _open_setup_page(site: SetupSite, environment: Mapping[str, str]) -> None:
     """Print the setup page's address and open it in a browser. Without a screen, explain how to reach it over SSH."""
     page = site.url + site.path
     port = urlsplit(site.url).port
-    for note in filter(None, (site.planned.ownership_warning, site.planned.privacy_note)):
+    for note in filter(None, (site.new_app.ownership_warning, site.new_app.privacy_note)):
         print_safe_text(f"{note}.\n")
     print_safe_text(f"Open this page in your browser, and follow it to GitHub:\n\n    {page}\n")
     if _has_display(environment):
@@ -358,11 +358,11 @@ async def _handle_pasted_line(site: SetupSite, line: str) -> None:
 
 
 def _show_next_steps(
-    app: RegisteredApp, planned: PlannedApp, settings: Settings, exported: Mapping[str, str], policy_steps: list[str]
+    app: RegisteredApp, new_app: NewApp, settings: Settings, exported: Mapping[str, str], policy_steps: list[str]
 ) -> None:
     folder = settings.data_dir
     overriding = _list_overriding_variables(exported, folder)
-    steps = [*filter(None, [planned.advise_making_public(app.owner, app.slug)])]
+    steps = [*filter(None, [new_app.advise_making_public(app.owner, app.slug)])]
     if overriding:
         steps.append(
             f"Remove {' and '.join(overriding)} from the environment (`{format_unset_variables(overriding)}`): "
@@ -370,10 +370,10 @@ def _show_next_steps(
         )
     steps.append(f"Install it on your repositories: {app.install_url}")
     steps += policy_steps
-    if planned.hook and not app.webhook_secret:
+    if new_app.hook and not app.webhook_secret:
         steps.append(f"Set a webhook secret on {app.page}, and in {get_settings_path(folder)}")
     steps += [
-        *list_start_steps(planned, settings, exported),
+        *list_start_steps(new_app, settings, exported),
         _RULESET_ADVICE,
         "Track a plan, add a model for drafts, and start a runner for agents (docs/github-app.md)",
     ]
@@ -387,22 +387,22 @@ def _show_next_steps(
     show_result({**app_fields, **paths, "next": steps}, numbered)
 
 
-def list_start_steps(planned: PlannedApp, settings: Settings, exported: Mapping[str, str]) -> list[str]:
+def list_start_steps(new_app: NewApp, settings: Settings, exported: Mapping[str, str]) -> list[str]:
     """List the steps that start ecos and check it, with the commands that suit this installation."""
     if is_container_image():
         serve = "docker compose up --detach (without Compose, see docs/reference/running.md)"
         doctor = "docker compose exec ecos ecos doctor"
     else:
         data_dir_setting = {"ECOS_DATA_DIR": str(settings.data_dir)} if exported.get("ECOS_DATA_DIR") else {}
-        serve = format_command_line("serve" if planned.hook else "serve --poll", **data_dir_setting)
+        serve = format_command_line("serve" if new_app.hook else "serve --poll", **data_dir_setting)
         doctor = format_command_line("doctor", **data_dir_setting)
     start = "Start ecos, or restart it if it runs" if settings.poll else "Start ecos"
-    proxy = f"Let your HTTPS proxy pass {planned.hook} on to it (docs/reference/running.md), and check all"
-    return [f"{start}: {serve}", f"{proxy if planned.needs_proxy else 'Check all'}: {doctor}"]
+    proxy = f"Let your HTTPS proxy pass {new_app.hook} on to it (docs/reference/running.md), and check all"
+    return [f"{start}: {serve}", f"{proxy if new_app.needs_proxy else 'Check all'}: {doctor}"]
 
 
 def _list_policy_steps(
-    planned: PlannedApp, settings: Settings, new_policy: Path | None, *, propose_updates: bool | None
+    new_app: NewApp, settings: Settings, new_policy: Path | None, *, propose_updates: bool | None
 ) -> Iterator[str]:
     if new_policy:
         yield f"Read {new_policy}, which says what ecos and agents may do"
@@ -412,7 +412,7 @@ def _list_policy_steps(
             "Write an ecosystem.yml with your owners and master issues (docs/reference/running.md), and add the line "
             f"ECOS_ECOSYSTEM=/its/path to {get_settings_path(settings.data_dir)}"
         )
-    if planned.may_merge and not (settings.policy and settings.policy.merge):
+    if new_app.may_merge and not (settings.policy and settings.policy.merge):
         yield "To turn merging on, add `merge: true` to your ecosystem.yml"
     if propose_updates is not None and not (settings.policy and settings.policy.propose_updates == propose_updates):
         yield f"Set `propose_updates: {str(propose_updates).lower()}` in your ecosystem.yml"

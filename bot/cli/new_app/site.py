@@ -19,7 +19,7 @@ from starlette.routing import Route
 
 from bot.basics.errors import Outage, UserMistake
 from bot.cli.new_app.exchange import RegisteredApp, exchange_code
-from bot.cli.new_app.manifest import PlannedApp
+from bot.cli.new_app.manifest import NewApp
 
 CALLBACK_PATH = "/created"
 _PACKAGE_DIR = Path(__file__).parent
@@ -29,7 +29,7 @@ _PACKAGE_DIR = Path(__file__).parent
 class SetupSite:
     """The local web site through which ``ecos setup`` registers a GitHub App."""
 
-    planned: PlannedApp
+    new_app: NewApp
     url: str
     """The base URL of this server."""
     folder: Path
@@ -50,7 +50,7 @@ class SetupSite:
         return Starlette(routes=[Route(self.path, self.serve_start_page), Route(CALLBACK_PATH, self.serve_callback)])
 
     async def serve_start_page(self, _: Request) -> Response:
-        manifest = self.planned.build_manifest(self.url + CALLBACK_PATH)
+        manifest = self.new_app.build_manifest(self.url + CALLBACK_PATH)
         return self._render_page("Register a GitHub App for ecos", manifest=manifest)
 
     async def serve_callback(self, request: Request) -> Response:
@@ -84,7 +84,7 @@ class SetupSite:
 
         Raises UserMistake if the code is invalid, or Outage if the same code may be tried again.
         """
-        app = self.received_app or await exchange_code(self.planned.api, code)
+        app = self.received_app or await exchange_code(self.new_app.api, code)
         self.received_app = app
         self.store_app(app)
         if not self.stored_app.done():
@@ -98,13 +98,13 @@ class SetupSite:
             defaults | variables,
             title=title,
             style=_load_stylesheet(),
-            new=self.planned,
+            new=self.new_app,
             folder=self.folder,
-            action=self.planned.build_form_url(self.state),
+            action=self.new_app.build_form_url(self.state),
         )
         digest = base64.b64encode(hashlib.sha256(_load_stylesheet().encode()).digest()).decode()
         policy = (
-            f"default-src 'none'; style-src 'sha256-{digest}'; img-src data:; form-action {self.planned.pages}; "
+            f"default-src 'none'; style-src 'sha256-{digest}'; img-src data:; form-action {self.new_app.pages}; "
             "base-uri 'none'; frame-ancestors 'none'"
         )
         headers = {

@@ -205,9 +205,9 @@ def _build_check_runs(item: IssueId, repository: RepositorySnapshot, audience: A
                 me=UserId(0),
                 as_of=state.applied_index,
             )
-            plan = row.render(task, refresh, audience).plan
-            if isinstance(plan, CheckRun):
-                yield plan
+            write_input = row.render(task, refresh, audience).write_input
+            if isinstance(write_input, CheckRun):
+                yield write_input
 
 
 def _format_check_run(check_run: CheckRun) -> str:

@@ -22,7 +22,7 @@ from bot.runner.git.program import check_git_version
 from bot.runner.plan_checkout.checkout import PlanCheckout
 from bot.runner.plan_checkout.folder import choose_default_folder, open_plan_folder
 from bot.runner.plan_checkout.profiles import PLAIN_PROFILE_NAME
-from bot.runner.plan_checkout.set_up import CloneSetUp, plan_shared_link_files
+from bot.runner.plan_checkout.set_up import CloneSetUp, build_shared_link_files
 from bot.runner_api.plan_pulls import ListPlanPulls
 from bot.system.terminal import format_set_variables, has_terminal, is_closed_pipe, shell_quote
 
@@ -124,7 +124,7 @@ def _describe_set_up(set_up: CloneSetUp) -> Iterator[str]:
 
 
 async def _run_set_ups(checkout: PlanCheckout) -> None:
-    checkout.folder.replace_link_files(plan_shared_link_files(checkout.set_ups))
+    checkout.folder.replace_link_files(build_shared_link_files(checkout.set_ups))
     for set_up in checkout.set_ups:
         print_safe_text(f"Setting up {set_up.launch_spec.workspace.name} …")
         await checkout.run_set_up(set_up)

@@ -11,7 +11,7 @@ from bot.cluster.raft import wire
 from bot.cluster.raft.journal import NO_NODE, to_node_id, to_replica_id
 from bot.cluster.raft.runner import RaftRunner
 from bot.cluster.raft.settings import MemberBootstrap, RaftRunnerSettings
-from bot.consensus.raft import membership_planner
+from bot.consensus.raft import membership_steps
 from bot.consensus.raft.membership import MembershipChange
 from bot.log.admission import MAX_WAITING_PROPOSALS, validate_batch
 from bot.log.errors import NotCommitted, OutcomeUnknown, Overloaded, Stopped
@@ -84,7 +84,7 @@ class RaftEngine:
         if self.fence is None or self._tail.closing:
             return
         nodes = frozenset(map(to_node_id, target_voters)) - {NO_NODE}
-        step = membership_planner.plan_next_step(self._member, nodes, wire.get_connected_nodes(self._peers))
+        step = membership_steps.choose_next_step(self._member, nodes, wire.get_connected_nodes(self._peers))
         if isinstance(step, MembershipChange):
             self._runner.step_protocol(self._driver.node.propose, step)
         elif step is not None:
@@ -176,9 +176,7 @@ class RaftEngine:
     async def _resign_leadership(self) -> None:
         """Hand the leadership to a successor, and wait until it leads, since it may need this member's vote."""
         member = self._member
-        successor = member.successor or membership_planner.choose_successor(
-            member, wire.get_connected_nodes(self._peers)
-        )
+        successor = member.successor or membership_steps.choose_successor(member, wire.get_connected_nodes(self._peers))
         if successor is None or not self._driver.is_leader:
             return
 

@@ -17,7 +17,7 @@ from bot.runner_api.preflight import (
     CommandLines,
     CommandResult,
     CommandSearch,
-    PlannedCommands,
+    ExpectedCommands,
     Preflight,
     ProposedCommands,
 )
@@ -88,24 +88,24 @@ def list_repository_rows(
 ) -> list[RepositoryRow]:
     by_key = {(row.profile, row.repository): _build_search_row(row, language, can_edit=can_edit) for row in searches}
     # An answer stays readable when its runner has gone, and no check lists its commands.
-    listed = {(planned.profile, planned.repository) for planned in preflight.commands}
+    listed = {(expected.profile, expected.repository) for expected in preflight.commands}
     unlisted = [
-        PlannedCommands(*key, (), (), is_remote=True)
+        ExpectedCommands(*key, (), (), is_remote=True)
         for key in by_key
         if key not in listed and key[1] in preflight.repositories
     ]
     additions_by_name = {name: proposed for proposed in additions for name in proposed.commands}
     return [
         _build_row(
-            planned,
-            preflight.find_base_test(planned),
-            search=by_key.get((planned.profile, planned.repository)),
-            addition=None if planned.is_remote else additions_by_name.get(planned.repository),
-            can_edit=can_edit and not planned.is_remote,
-            can_search=planned.profile not in ("", *preflight.scripts),
+            expected,
+            preflight.find_base_test(expected),
+            search=by_key.get((expected.profile, expected.repository)),
+            addition=None if expected.is_remote else additions_by_name.get(expected.repository),
+            can_edit=can_edit and not expected.is_remote,
+            can_search=expected.profile not in ("", *preflight.scripts),
             language=language,
         )
-        for planned in (*preflight.commands, *unlisted)
+        for expected in (*preflight.commands, *unlisted)
     ]
 
 
@@ -119,7 +119,7 @@ def restore_edited_commands(rows: Sequence[RepositoryRow], form: Mapping[str, st
 
 
 def _build_row(
-    planned: PlannedCommands,
+    expected: ExpectedCommands,
     test: BaseTest | None,
     *,
     search: SearchRow | None,
@@ -130,18 +130,18 @@ def _build_row(
 ) -> RepositoryRow:
     results = [_build_result_row(result, test, language) for result in test.commands] if test else []
     return RepositoryRow(
-        key=format_form_key(planned.profile, planned.repository),
-        repository=planned.repository,
-        profile=planned.profile,
+        key=format_form_key(expected.profile, expected.repository),
+        repository=expected.repository,
+        profile=expected.profile,
         base=describe_base_test(test, language) if test else "",
         has_problem=bool(test and test.has_problem),
-        needs_mending=not planned.test or bool(test and test.outcome not in (None, "passed")),
+        needs_mending=not expected.test or bool(test and test.outcome not in (None, "passed")),
         results=results,
-        lines=planned.lines,
-        version=planned.lines.compute_version(),
+        lines=expected.lines,
+        version=expected.lines.compute_version(),
         can_edit=can_edit,
         can_search=can_search,
-        profile_file=planned.profile_file,
+        profile_file=expected.profile_file,
         search=search,
         addition=addition,
     )

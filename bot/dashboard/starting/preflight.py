@@ -70,12 +70,12 @@ async def describe_preflight(
     tests = preflight.base_tests
     searches = (await parts.preflight.fetch_later_results(operator)).searches
     can_edit = parts.preflight.editor is not None
-    local = [planned for planned in preflight.commands if not planned.is_remote]
-    lacking = {planned.repository for planned in local if not planned.test}
+    local = [expected for expected in preflight.commands if not expected.is_remote]
+    lacking = {expected.repository for expected in local if not expected.test}
     with_code = [obstacle for obstacle in preflight.findings if not obstacle.has_only_documents]
     untested = [row.subject for row in with_code if row.problem is Problem.NO_TESTS and row.subject in lacking]
     # Proposing commands reads a repository's manifests, which is too much for all repositories with work.
-    tested = {planned.repository for planned in local if (plan or repository) and planned.test}.difference(untested)
+    tested = {expected.repository for expected in local if (plan or repository) and expected.test}.difference(untested)
     proposed, *additions = await asyncio.gather(
         _fetch_proposed_commands(untested, parts), *(_fetch_proposed_commands([name], parts) for name in sorted(tested))
     )

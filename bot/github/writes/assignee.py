@@ -10,7 +10,7 @@ from bot.github.changes import build_issue_events_call
 from bot.github.objects import GitHubAccount, GitHubShape, parse_shape
 from bot.github.port import Call
 from bot.github.writes.classify import CallSuccess, RetryLater, fetch_pages_and_classify, postpone_or_give_up
-from bot.github.writes.single_call import send_planned_call
+from bot.github.writes.single_call import send_prepared_call
 from bot.github.writes.task import FinalCheckResult, SettleResult, WritePerformed, WriteResult, WriteTask
 
 
@@ -25,13 +25,13 @@ class _AssignmentEvent(GitHubShape):
 
 
 async def write_assignee(task: WriteTask) -> WriteResult:
-    """Send the call in ``task.plan``, which adds or removes one assignee.
+    """Send the call in ``task.write_input``, which adds or removes one assignee.
 
     Before a removal, GitHub is asked who made the assignment, since its webhook may not have arrived yet. If
     GitHub refuses to say, the assignment counts as ecos's own, as the state has it. GitHub has no conditional
     removal, so a person's assignment that is too new for both the events and a webhook can still be removed.
     """
-    call = task.plan
+    call = task.write_input
     assert isinstance(call, Call)
     if call.method == "DELETE" and call.body:
         issue = IssueRef(task.repo, task.action.item.number)
@@ -42,12 +42,12 @@ async def write_assignee(task: WriteTask) -> WriteResult:
         (login,) = call.body["assignees"]
         if isinstance(events, CallSuccess) and _is_assigned_by_other(login, events.body, task.me):
             return WritePerformed(events.status, as_of=task.as_of, already=True)
-    return await send_planned_call(task, needs_recheck=True)
+    return await send_prepared_call(task, needs_recheck=True)
 
 
 async def settle_assignee(task: WriteTask) -> SettleResult:
     """Write the assignee once more, in case a late write has undone the change."""
-    result = await write_assignee(task) if task.plan else None
+    result = await write_assignee(task) if task.write_input else None
     return FinalCheckResult() if result is None or isinstance(result, WritePerformed) else result
 
 

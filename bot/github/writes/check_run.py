@@ -142,7 +142,7 @@ class CheckRun(Record):
 
 async def write_check_run(task: WriteTask) -> WriteResult:
     """Write the task's check run, unless an earlier attempt already did."""
-    run = _get_planned_check_run(task)
+    run = _get_check_run(task)
     run_ids_to_clear = run.list_superseded_run_ids() if run.cleared else ()
     for older in run_ids_to_clear:
         output = {"title": run.title, "summary": run.cleared, "text": ""}
@@ -150,7 +150,7 @@ async def write_check_run(task: WriteTask) -> WriteResult:
         if isinstance(cleared, RetryLater):
             return postpone_or_give_up(task, cleared)
     if run.abandoned:
-        ended = await _edit_or_create_run(replace(task, plan=run.abandoned))
+        ended = await _edit_or_create_run(replace(task, write_input=run.abandoned))
         if isinstance(ended, RetryLater):
             return postpone_or_give_up(task, ended)
     if task.tries.uncertain:
@@ -170,7 +170,9 @@ async def write_check_run(task: WriteTask) -> WriteResult:
 
 async def settle_check_run(task: WriteTask) -> SettleResult:
     """Write the check run again if an older write took effect after it."""
-    if task.plan is None:  # No check is wanted any more, for example since the pull request was merged meanwhile.
+    if (
+        task.write_input is None
+    ):  # No check is wanted any more, for example since the pull request was merged meanwhile.
         return FinalCheckResult()
     lookup = await _find_up_to_date_run(task)
     if not isinstance(lookup, CallSuccess):
@@ -180,7 +182,7 @@ async def settle_check_run(task: WriteTask) -> SettleResult:
     written = await _edit_or_create_run(task)
     if not isinstance(written, CallSuccess):
         return postpone_or_give_up(task, written)
-    return FinalCheckResult(rewritten=True, text=_get_planned_check_run(task).compute_digest(), as_of=task.as_of)
+    return FinalCheckResult(rewritten=True, text=_get_check_run(task).compute_digest(), as_of=task.as_of)
 
 
 class _ListedCheckRun(ObjectWithId):
@@ -195,7 +197,7 @@ async def _find_up_to_date_run(task: WriteTask) -> CallSuccess | PermanentRefusa
     """Ask GitHub whether the newest check run of this name has the wanted content. The ``body`` of a success
     is its id if so, else None.
     """
-    run = _get_planned_check_run(task)
+    run = _get_check_run(task)
     if run.status is not None:
         return await find_up_to_date_status(task, run.commit, run.status)
 
@@ -215,7 +217,7 @@ async def _find_up_to_date_run(task: WriteTask) -> CallSuccess | PermanentRefusa
 
 async def _edit_or_create_run(task: WriteTask) -> CallSuccess | PermanentRefusal | RetryLater:
     """Edit the check run or create a new one, with all annotations. The ``body`` of a success is the run's id."""
-    run = _get_planned_check_run(task)
+    run = _get_check_run(task)
     if run.status is not None:
         return await write_commit_status(task, run.commit, run.status)
     editable_id = run.find_editable_run_id()
@@ -271,20 +273,19 @@ def _parse_run_id(body: Any) -> int:
 def _build_performed_result(task: WriteTask, run_id: int, success: CallSuccess, *, already: bool) -> WritePerformed:
     return WritePerformed(
         success.status,
-        text=_get_planned_check_run(task).compute_digest(),
+        text=_get_check_run(task).compute_digest(),
         as_of=task.as_of,
         already=already,
         request_id=success.request_id,
         settle_at=compute_settle_time(task, success.at),
-        details=_get_planned_check_run(task).details
-        | Details(_get_planned_check_run(task).build_receipt_detail(run_id)),
+        details=_get_check_run(task).details | Details(_get_check_run(task).build_receipt_detail(run_id)),
     )
 
 
-def _get_planned_check_run(task: WriteTask) -> CheckRun:
-    if not isinstance(task.plan, CheckRun):
+def _get_check_run(task: WriteTask) -> CheckRun:
+    if not isinstance(task.write_input, CheckRun):
         raise BrokenInvariant(f"{task.id} is no check")
-    return task.plan
+    return task.write_input
 
 
 def _compute_json_digest(value: object) -> str:

@@ -40,7 +40,7 @@ async def write_label(task: WriteTask) -> WriteResult:
     The receipt's ``text`` is the label if ecos added it, and is absent if the label was removed. ``already``
     without a text means that a person had added the label, so ecos does not remove it later.
     """
-    label = _get_label_plan(task)
+    label = _get_label(task)
     if label.former is not None:
         removal = await _remove_label(task, label.former)
         if isinstance(removal, RetryLater) or (
@@ -79,7 +79,7 @@ async def write_label(task: WriteTask) -> WriteResult:
 
 async def settle_label(task: WriteTask) -> SettleResult:
     """Check the label once more after a write, and add or remove it again if a late write has undone the change."""
-    label = _get_label_plan(task).name
+    label = _get_label(task).name
     if label is None:
         return _give_up_without_label(task)
     if task.present:
@@ -138,9 +138,9 @@ def _is_already_removed(task: WriteTask, denied: PermanentRefusal) -> bool:
     return not task.present and denied.status in _GONE_STATUSES
 
 
-def _get_label_plan(task: WriteTask) -> Label:
-    assert isinstance(task.plan, Label), "no other aspect is written here"
-    return task.plan
+def _get_label(task: WriteTask) -> Label:
+    assert isinstance(task.write_input, Label), "no other aspect is written here"
+    return task.write_input
 
 
 def _give_up_without_label(task: WriteTask) -> GivenUp:

@@ -25,7 +25,7 @@ from bot.record.comment import CommentKind
 
 
 class CommentedLine(Record):
-    """The ``plan`` of a task whose text belongs on a line."""
+    """The input of a task whose text belongs on a line."""
 
     commit: str
     path: str
@@ -35,7 +35,7 @@ class CommentedLine(Record):
 async def find_posted_comments(task: WriteTask) -> Found | PermanentRefusal | RetryLater:
     """Fetch what earlier attempts of ``task`` have posted, on lines and in the thread."""
     in_thread = await find_posted_replies(task)
-    if task.plan is None or not isinstance(in_thread, Found):
+    if task.write_input is None or not isinstance(in_thread, Found):
         return in_thread
     on_lines = await find_posted_replies(task, CommentKind.REVIEW_COMMENT)
     if not isinstance(on_lines, Found):
@@ -45,8 +45,8 @@ async def find_posted_comments(task: WriteTask) -> Found | PermanentRefusal | Re
 
 async def create_comment(task: WriteTask, body: str) -> CallResult:
     """Post ``body`` on the task's line if it has one and GitHub allows it, and else in the thread."""
-    if isinstance(task.plan, CommentedLine):
-        response = await _create_line_comment(task, task.plan, body)
+    if isinstance(task.write_input, CommentedLine):
+        response = await _create_line_comment(task, task.write_input, body)
         if isinstance(response, CallSuccess | RetryLater):
             return response
     return await create_thread_comment(task, body)

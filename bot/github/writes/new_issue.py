@@ -32,7 +32,7 @@ CLOSE_AS_NOT_PLANNED = {"state": "closed", "state_reason": "not_planned"}
 
 
 class NewIssue(Record):
-    """The title and labels of an issue to open, passed as ``WriteTask.plan``. Its body is ``WriteTask.text``."""
+    """The title and labels of an issue to open, passed as ``WriteTask.write_input``. Its body is ``WriteTask.text``."""
 
     title: str
     labels: tuple[str, ...] = ()
@@ -51,7 +51,7 @@ async def file_issue(task: WriteTask) -> WriteResult:
         return GivenUp(
             "it is not wanted any more, or its repository is gone or has other readers now", task.tries.uncertain
         )
-    if not isinstance(task.plan, NewIssue):
+    if not isinstance(task.write_input, NewIssue):
         return GivenUp("its title was erased", task.tries.uncertain)
     description = append_marker(task.text, build_reply_marker(task.id))
     if task.tries.uncertain or task.tries.unlogged is not None:
@@ -61,13 +61,13 @@ async def file_issue(task: WriteTask) -> WriteResult:
         if search.body:
             issue = min(search.body, key=lambda found: found.number)
             # Somebody's edit must not pass for the approved text. Its own event says who made it.
-            is_unedited = issue.title == task.plan.title and is_same_body(issue.body or "", description)
+            is_unedited = issue.title == task.write_input.title and is_same_body(issue.body or "", description)
             result = _build_filed_result(task, search, issue)
             return replace(result, already=True, opened=issue if is_unedited else None)
         if (postponement := postpone_if_too_soon(task, search.at)) is not None:
             return postponement
-    labels = {"labels": [*task.plan.labels]} if task.plan.labels else {}
-    body = {"title": task.plan.title, "body": description, **labels}
+    labels = {"labels": [*task.write_input.labels]} if task.write_input.labels else {}
+    body = {"title": task.write_input.title, "body": description, **labels}
     call = Call(task.installation, "POST", f"{build_repository_path(task)}/issues", body=body)
     response = await send_and_classify(task, call, lambda body: convert_issue(parse_shape(body, RestIssue, "an issue")))
     return (

@@ -1,4 +1,4 @@
-"""Performs writes that consist of one idempotent call, which is the ``plan`` of their task, and GraphQL mutations."""
+"""Performs writes that consist of one idempotent call, which is the input of their task, and GraphQL mutations."""
 
 from typing import Any
 
@@ -25,28 +25,28 @@ def build_close_issue_call(task: WriteTask) -> Call:
     return Call(task.installation, "PATCH", build_thread_path(task), body=body)
 
 
-def skip_if_no_call_planned(task: WriteTask) -> WritePerformed | None:
+def skip_if_no_call(task: WriteTask) -> WritePerformed | None:
     """Return an "already done" result if the task has no call to send, and None otherwise."""
-    return WritePerformed(0, as_of=task.as_of, already=True) if task.plan is None else None
+    return WritePerformed(0, as_of=task.as_of, already=True) if task.write_input is None else None
 
 
-async def send_planned_call(task: WriteTask, *, needs_recheck: bool = False) -> WriteResult:
-    """Send the call in ``task.plan``, and return the result.
+async def send_prepared_call(task: WriteTask, *, needs_recheck: bool = False) -> WriteResult:
+    """Send the call in ``task.write_input``, and return the result.
 
     Set ``needs_recheck`` if an earlier attempt that takes effect late would do harm. The result then asks for
     one more check afterwards.
     """
-    assert isinstance(task.plan, Call)
-    response = await send_and_classify(task, task.plan)
+    assert isinstance(task.write_input, Call)
+    response = await send_and_classify(task, task.write_input)
     if not isinstance(response, CallSuccess):
         return postpone_or_give_up(task, response)
     recheck_at = compute_settle_time(task, response.at) if needs_recheck else None
     return WritePerformed(response.status, as_of=task.as_of, request_id=response.request_id, settle_at=recheck_at)
 
 
-async def resend_planned_call(task: WriteTask) -> SettleResult:
+async def resend_prepared_call(task: WriteTask) -> SettleResult:
     """Settle a write by sending the task's call once more, if it has one."""
-    result = await send_planned_call(task) if task.plan else None
+    result = await send_prepared_call(task) if task.write_input else None
     return FinalCheckResult() if result is None or isinstance(result, WritePerformed) else result
 
 

@@ -96,7 +96,7 @@ class WriteTask(Record):
     """The text to write, without its marker. It is None if a text that ecos keeps up to date must be removed."""
     comment: CommentId | None = None
     """The comment by ecos as last known. When a reply is settled, it is the comment in the reply's receipt."""
-    plan: object = None
+    write_input: object = None
     """Whatever else the feature of this write needs, in a class of its own."""
     present: bool = False
     """Whether the thing that the action is about must exist on GitHub afterwards."""

@@ -15,7 +15,7 @@ from bot.basics.vocabulary import DAY, Duration
 from bot.github.limits import RateLimits as GitHubLimits
 from bot.github.writes.task import WriteTimeouts
 from bot.lab.demo.crashable_bot import CrashKind
-from bot.lab.sandbox.faults import API_END, FaultPlan, Rates, WebhookRates, within
+from bot.lab.sandbox.faults import API_END, FaultSchedule, Rates, WebhookRates, within
 from bot.messaging.bus.queue import QueueLimits
 from bot.orchestrator.runtime.limits import ReplicaLimits as LoopLimits
 from bot.webhooks.endpoint import WebhookSettings
@@ -83,8 +83,8 @@ class Chaos:
         self.enter(0)
 
     @property
-    def faults(self) -> FaultPlan:
-        return FaultPlan(
+    def faults(self) -> FaultSchedule:
+        return FaultSchedule(
             rates=_RATES,
             webhooks=_WEBHOOKS,
             stale_lists=_OLDEST_LIST,

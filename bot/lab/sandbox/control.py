@@ -20,17 +20,17 @@ from bot.lab.sandbox.wire import Request, Response
 from bot.lab.sandbox.world import World
 
 
-def plan_from(data: Mapping[str, Any]) -> faults.FaultPlan:
+def parse_fault_schedule(data: Mapping[str, Any]) -> faults.FaultSchedule:
     """``{"rules": [{"fault": "timeout-after", "path": "comments$"}], "stale_lists": 3000, …}``.
 
     Raises UserMistake that names the unknown part.
     """
-    known = {one.name for one in fields(faults.FaultPlan)}
+    known = {one.name for one in fields(faults.FaultSchedule)}
     if unknown := set(data) - known:
         raise UserMistake(f"a fault plan has no {sorted(unknown)}; it has {sorted(known)}")
     rest = {name: data[name] for name in known - {"rules", "rates", "webhooks"} if name in data}
     try:
-        return faults.FaultPlan(
+        return faults.FaultSchedule(
             rules=tuple(_rule(one) for one in data.get("rules", ())),
             rates=faults.Rates(**data.get("rates", {})),
             webhooks=faults.WebhookRates(**data.get("webhooks", {})),
@@ -85,7 +85,7 @@ def _answer(world: World, request: Request, now: Instant) -> object:
         case "POST", "/act":
             return world.act(act_from(json.loads(request.body)), now).json()
         case "PUT", "/faults":
-            world.faults = plan_from(json.loads(request.body))
+            world.faults = parse_fault_schedule(json.loads(request.body))
             return {}
         case "GET", "/journal":
             start = int(request.query.get("after", "0"))

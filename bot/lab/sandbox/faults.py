@@ -1,4 +1,4 @@
-"""Faults on purpose: a plan, and the fault that it has for a request.
+"""Faults on purpose: a schedule, and the fault that it has for a request.
 
 A rule is used up by the requests that it matches. Rates depend on the seed and the request's number, so that the same
 run has the same faults.
@@ -119,7 +119,7 @@ class WebhookRates:
 
 
 @dataclass(frozen=True, slots=True)
-class FaultPlan:
+class FaultSchedule:
     """``drop_next``: how many of the next webhooks are lost. ``down_until``: every request gets a 502 until then.
 
     ``stale_lists``: the most by which lists are out of date. ``reactions_missing``: an older GitHub Enterprise Server
@@ -146,39 +146,39 @@ class FaultPlan:
     token_lacks: tuple[str, ...] = ()
 
 
-NO_FAULTS = FaultPlan()
+NO_FAULTS = FaultSchedule()
 API_END = Instant(1_836_259_200_000)
 """10 March 2028, which GitHub announces for the version 2022-11-28."""
 
 
-def strike(plan: FaultPlan, request: Request, number: int, now: Instant) -> tuple[FaultPlan, Fault | None]:
-    """The plan that is left and the fault of this request, if any; ``number`` counts requests."""
-    if now < plan.down_until:
-        return plan, ErrorStatus(502)
-    for place, rule in enumerate(plan.rules):
+def strike(schedule: FaultSchedule, request: Request, number: int, now: Instant) -> tuple[FaultSchedule, Fault | None]:
+    """The schedule that is left and the fault of this request, if any; ``number`` counts requests."""
+    if now < schedule.down_until:
+        return schedule, ErrorStatus(502)
+    for place, rule in enumerate(schedule.rules):
         if not rule.matches(request):
             continue
         if rule.skip:
-            return _with(plan, place, replace(rule, skip=rule.skip - 1)), None
+            return _with(schedule, place, replace(rule, skip=rule.skip - 1)), None
         left = replace(rule, times=rule.times - 1) if rule.times > 1 else None
-        return _with(plan, place, left), rule.fault
-    if plan.rates == NO_FAULTS.rates:
-        return plan, None
-    return plan, _by_rate(plan, request, number)
+        return _with(schedule, place, left), rule.fault
+    if schedule.rates == NO_FAULTS.rates:
+        return schedule, None
+    return schedule, _by_rate(schedule, request, number)
 
 
-def _with(plan: FaultPlan, place: int, rule: Rule | None) -> FaultPlan:
+def _with(schedule: FaultSchedule, place: int, rule: Rule | None) -> FaultSchedule:
     kept = () if rule is None else (rule,)
-    return replace(plan, rules=plan.rules[:place] + kept + plan.rules[place + 1 :])
+    return replace(schedule, rules=schedule.rules[:place] + kept + schedule.rules[place + 1 :])
 
 
-def _by_rate(plan: FaultPlan, request: Request, number: int) -> Fault | None:
-    rates, roll = plan.rates, chance(plan.seed, "request", number)
-    late = within(plan.longest_late_write, plan.seed, "late", number)
+def _by_rate(schedule: FaultSchedule, request: Request, number: int) -> Fault | None:
+    rates, roll = schedule.rates, chance(schedule.seed, "request", number)
+    late = within(schedule.longest_late_write, schedule.seed, "late", number)
     ladder: tuple[tuple[float, Fault], ...] = (
         (rates.server_error, ErrorStatus(502)),
-        (rates.too_many, ErrorStatus(429, plan.retry_after_s)),
-        (rates.secondary, ErrorStatus(403, plan.retry_after_s)),
+        (rates.too_many, ErrorStatus(429, schedule.retry_after_s)),
+        (rates.secondary, ErrorStatus(403, schedule.retry_after_s)),
         (rates.timeout_before, TimeoutBefore()),
     )
     if request.method != "GET":
@@ -186,7 +186,7 @@ def _by_rate(plan: FaultPlan, request: Request, number: int) -> Fault | None:
     if adds_sub_issue(request):
         ladder += ((rates.collision, Collision()),)
     elif request.method == "POST" and request.path.endswith("/comments"):
-        ladder += ((rates.too_quick, TooQuick(plan.retry_after_s)),)
+        ladder += ((rates.too_quick, TooQuick(schedule.retry_after_s)),)
     for rate, fault in ladder:
         if roll < rate:
             return fault
@@ -213,58 +213,58 @@ def refusal_of(fault: Refused) -> Refusal:
     return Refusal(fault.code, SECONDARY if fault.code in (403, 429) else "Server Error", wait)
 
 
-def announcement(plan: FaultPlan) -> dict[str, str]:
+def announcement(schedule: FaultSchedule) -> dict[str, str]:
     """The headers that announce the end of the API's version, two years after it was deprecated."""
-    if not plan.sunset:
+    if not schedule.sunset:
         return {}
-    deprecated = Instant(plan.sunset - 731 * DAY)
-    return {"deprecation": http_date(deprecated), "sunset": http_date(plan.sunset)}
+    deprecated = Instant(schedule.sunset - 731 * DAY)
+    return {"deprecation": http_date(deprecated), "sunset": http_date(schedule.sunset)}
 
 
-def dependabot_fails(plan: FaultPlan, moment: int) -> bool:
-    return chance(plan.seed, "dependabot", moment) < plan.dependabot
+def dependabot_fails(schedule: FaultSchedule, moment: int) -> bool:
+    return chance(schedule.seed, "dependabot", moment) < schedule.dependabot
 
 
 _NATIVE = re.compile(r"/issues/[0-9]+/(?:sub_issues?|parent|dependencies/\w+)(?:/|$)|/pin$")
 
 
-def missing(plan: FaultPlan, path: str) -> bool:
+def missing(schedule: FaultSchedule, path: str) -> bool:
     """Whether this GitHub is too old to have such an endpoint."""
-    if plan.reactions_missing and "/reactions" in path:
+    if schedule.reactions_missing and "/reactions" in path:
         return True
-    return plan.natives_missing and _NATIVE.search(path) is not None
+    return schedule.natives_missing and _NATIVE.search(path) is not None
 
 
-def check_token(plan: FaultPlan, need: Sequence[tuple[str, str]]) -> None:
+def check_token(schedule: FaultSchedule, need: Sequence[tuple[str, str]]) -> None:
     """Raise Refusal(403) if a person's token has none of the permissions in ``need``, as a fine-grained one may."""
     accepted = [f"{name}={access}" for name, access in need]
-    if all(permission in plan.token_lacks for permission in accepted):
+    if all(permission in schedule.token_lacks for permission in accepted):
         headers = {"x-accepted-github-permissions": "; ".join(accepted)}
         raise Refusal(403, "Resource not accessible by personal access token", headers)
 
 
-def lag(plan: FaultPlan, number: int) -> Duration:
+def lag(schedule: FaultSchedule, number: int) -> Duration:
     """By how much the lists of this request are out of date."""
-    return Duration(within(plan.stale_lists, plan.seed, "lag", number))
+    return Duration(within(schedule.stale_lists, schedule.seed, "lag", number))
 
 
-def after_event(plan: FaultPlan) -> FaultPlan:
-    """The plan that is left after an event was sent or lost."""
-    return replace(plan, drop_next=plan.drop_next - 1) if plan.drop_next else plan
+def after_event(schedule: FaultSchedule) -> FaultSchedule:
+    """The schedule that is left after an event was sent or lost."""
+    return replace(schedule, drop_next=schedule.drop_next - 1) if schedule.drop_next else schedule
 
 
-def delays(plan: FaultPlan, event: int) -> tuple[Duration, ...]:
+def delays(schedule: FaultSchedule, event: int) -> tuple[Duration, ...]:
     """The delay of each copy of this event; none if it is lost."""
-    rates = plan.webhooks
-    if plan.drop_next:
+    rates = schedule.webhooks
+    if schedule.drop_next:
         return ()
-    if chance(plan.seed, "dropped", event) < rates.dropped:
+    if chance(schedule.seed, "dropped", event) < rates.dropped:
         return ()
     wait = 0
-    if chance(plan.seed, "delayed", event) < rates.delayed:
-        wait = within(rates.longest_delay, plan.seed, "delay", event)
-    elif chance(plan.seed, "reordered", event) < rates.reordered:
-        wait = 1 + within(1_999, plan.seed, "overtaken", event)
-    if chance(plan.seed, "duplicated", event) < rates.duplicated:
-        return Duration(wait), Duration(wait + within(2_000, plan.seed, "twin", event))
+    if chance(schedule.seed, "delayed", event) < rates.delayed:
+        wait = within(rates.longest_delay, schedule.seed, "delay", event)
+    elif chance(schedule.seed, "reordered", event) < rates.reordered:
+        wait = 1 + within(1_999, schedule.seed, "overtaken", event)
+    if chance(schedule.seed, "duplicated", event) < rates.duplicated:
+        return Duration(wait), Duration(wait + within(2_000, schedule.seed, "twin", event))
     return (Duration(wait),)

@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from bot.basics.record import replace
 from bot.basics.vocabulary import DeliveryId, Duration, Instant
 from bot.lab.sandbox.changes.change import Happening
-from bot.lab.sandbox.faults import FaultPlan, delays, within
+from bot.lab.sandbox.faults import FaultSchedule, delays, within
 from bot.lab.sandbox.hookshot import body_of, guid, webhook
 from bot.lab.sandbox.journal import Delivered, Happened
 from bot.lab.sandbox.model.records import App, Attempt, Delivery
@@ -29,7 +29,9 @@ class Outbound:
     queued: int = 0
     queue: list[tuple[Instant, int, DeliveryId, bool]] = field(default_factory=list)
 
-    def tell(self, store: Store, happening: Happening, now: Instant, plan: FaultPlan) -> tuple[Store, Happened | None]:
+    def tell(
+        self, store: Store, happening: Happening, now: Instant, schedule: FaultSchedule
+    ) -> tuple[Store, Happened | None]:
         """Queue the webhook of one happening, if the App subscribes to that event."""
         if not happening.heard or not _wants(store.app, happening.event):
             return store, None
@@ -39,7 +41,7 @@ class Outbound:
             name, happening.event, happening.action, happening.repo_id, happening.installation,
             body_of(store, happening), now,
         )  # fmt: skip
-        waits = delays(plan, self.events)
+        waits = delays(schedule, self.events)
         for wait in waits:
             self._push(Instant(now + wait), name, again=False)
         if not waits:

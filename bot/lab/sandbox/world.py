@@ -16,7 +16,7 @@ from bot.lab.sandbox.changes import workflows
 from bot.lab.sandbox.changes.change import By, Change, Effect
 from bot.lab.sandbox.changes.history import remember
 from bot.lab.sandbox.changes.queue import settle
-from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan
+from bot.lab.sandbox.faults import NO_FAULTS, FaultSchedule
 from bot.lab.sandbox.gate import run
 from bot.lab.sandbox.hookshot import ping
 from bot.lab.sandbox.journal import Acted, Entry, Requested
@@ -41,12 +41,12 @@ class World:
     def __init__(
         self,
         store: Store,
-        plan: FaultPlan = NO_FAULTS,
+        schedule: FaultSchedule = NO_FAULTS,
         allowance: Limits | None = None,
         observer: Observer | None = None,
     ) -> None:
         self.store = store
-        self.faults = plan
+        self.faults = schedule
         self.journal: list[Entry] = []
         self.replicas: tuple[tuple[str, str], ...] = ()
         self.tour = Tour()

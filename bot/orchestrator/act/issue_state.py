@@ -6,9 +6,9 @@ from copy import replace
 from bot.github.port import Call
 from bot.github.writes.single_call import (
     build_close_issue_call,
-    resend_planned_call,
-    send_planned_call,
-    skip_if_no_call_planned,
+    resend_prepared_call,
+    send_prepared_call,
+    skip_if_no_call,
 )
 from bot.github.writes.task import WriteTask
 from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
@@ -26,16 +26,16 @@ def define_state_write[ActionType: Action](
     """Return the kind of write that sets an issue's state, by default to completed, if that ``is_due`` still."""
 
     def attach_call(task: WriteTask, action: ActionType, audience: Audience) -> WriteTask:
-        return replace(task, plan=build_call(task)) if is_due(action, audience) else task
+        return replace(task, write_input=build_call(task)) if is_due(action, audience) else task
 
     return WriteKind(
         action=action_type,
         target=make_item_target("state"),
         priority=WritePriority.GATE,
         late_write_harm=LateWriteHarm.NONE,
-        perform=send_planned_call,
-        settle=resend_planned_call,
+        perform=send_prepared_call,
+        settle=resend_prepared_call,
         describe=describe,
         render=attach_call,
-        skip_if_unneeded=lambda task, _: skip_if_no_call_planned(task),
+        skip_if_unneeded=lambda task, _: skip_if_no_call(task),
     )

@@ -57,9 +57,9 @@ def _hash_refusal_grounds(task: WriteTask, state: State, status: int) -> str:
         snapshot = state.items.get(action.item)
         grounds += [snapshot and snapshot.updated_at]
     if status == _INVALID_CONTENT_STATUS:
-        # A write that happens once is never retried, and its plan may hold functions or the whole state.
-        plan = task.plan if isinstance(action, DesiredStateAction) else None
-        grounds += [task.text, plan]
+        # A write that happens once is never retried, and its input may hold functions or the whole state.
+        write_input = task.write_input if isinstance(action, DesiredStateAction) else None
+        grounds += [task.text, write_input]
     return sha256(repr(grounds).encode()).hexdigest()[:16]
 
 

@@ -13,7 +13,7 @@ from bot.config.values import quote_for_error
 from bot.runner.agents import environment
 from bot.runner.agents.fence import bubblewrap
 from bot.runner.agents.fence.disk import LocalDisk
-from bot.runner.agents.fence.mounts import Fence, FenceRequest, find_clone, find_paths_to_list, plan_fence
+from bot.runner.agents.fence.mounts import Fence, FenceRequest, build_fence, find_clone, find_paths_to_list
 from bot.runner.agents.known_secrets import gather_secrets
 from bot.runner.agents.left_out_denials import refuse_left_out_denials
 from bot.runner.agents.profile_keys import PLACEHOLDER_PATTERN, SharedPaths, is_relative_program
@@ -383,7 +383,7 @@ class LaunchSpec:
                         f'add `-e, "{{variable}}"` to `wrapper` of the profile {profile.name}, or unset it'
                     )
         if profile.bubblewrap and (paths := self._list_source_paths(agent=agent)):
-            fence = plan_fence(self.build_fence_request(agent=agent), LocalDisk())
+            fence = build_fence(self.build_fence_request(agent=agent), LocalDisk())
             if hidden := ", ".join(str(path) for path in paths if fence.find_hidden_stop(str(path), LocalDisk())):
                 raise CannotStart(
                     f"nothing runs without the package source {hidden}, which bubblewrap hides. To show it, give the "
@@ -398,7 +398,7 @@ class LaunchSpec:
         for file in iter_source_files(bubblewrap.build_base_request(self.environment)):
             installer = file.installer
             if file.has_credential and installer.is_started_by(command) and not file.is_replaced_by(granted):
-                fence = plan_fence(self.build_fence_request(agent=False), LocalDisk())
+                fence = build_fence(self.build_fence_request(agent=False), LocalDisk())
                 if fence.find_hidden_stop(file.path, LocalDisk()):
                     advice = f"give the profile {self.profile.name} `bubblewrap: {{read: [{file.path}]}}`"
                     if installer.usual_variable:
@@ -544,7 +544,7 @@ class LaunchSpec:
         """Raise ProgramHidden if this machine has the program ``name``, but bubblewrap does not show it."""
         if self.profile.bubblewrap and name and not is_relative_program(name):
             request = self.build_fence_request(agent=agent)
-            self._refuse_hidden_program(name, plan_fence(request, LocalDisk()), request)
+            self._refuse_hidden_program(name, build_fence(request, LocalDisk()), request)
 
     def _refuse_hidden_program(self, name: str, fence: Fence, request: FenceRequest) -> None:
         found = filter(None, (find_command(name, [folder]) for folder in request.search_path))
@@ -574,7 +574,7 @@ class LaunchSpec:
             raise BubblewrapFailed(self.profile.name, bubblewrap.NOT_INSTALLED)
         name = command[0]
         self._locate_program(name, folders)
-        fence = plan_fence(request, LocalDisk())
+        fence = build_fence(request, LocalDisk())
         if not is_relative_program(name):
             self._refuse_hidden_program(name, fence, request)
         # An interpreter cannot start without its script. A program may do without the files of later arguments.

@@ -95,7 +95,7 @@ class NamesRequest:
         return misses_own_report or bool(_WRITE_ERROR.search(output))
 
 
-def plan_request(launch_spec: LaunchSpec, command: ProjectCommand) -> NamesRequest:
+def build_names_request(launch_spec: LaunchSpec, command: ProjectCommand) -> NamesRequest:
     """Return how to run ``command`` so that it goes on after a failure, and names its tests. Raises CannotStart."""
     folder = launch_spec.workspace / command.folder
     call = find_suite_call(command.words, _read_settings(folder / MANIFEST))

@@ -7,7 +7,7 @@ from functools import partial
 
 from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.log import TAIL_CHARACTERS, strip_control_characters
-from bot.runner.agents.names_request import NamesRequest, plan_request
+from bot.runner.agents.names_request import NamesRequest, build_names_request
 from bot.runner.agents.suite_output import SuiteOutput, hide_secrets_and_folder
 from bot.runner.agents.supervise import ProgramEnding, run_commands
 from bot.toolchains.project_command import ProjectCommand
@@ -32,7 +32,7 @@ class SuiteCommandEnding:
 
 async def run_test_command(launch_spec: LaunchSpec, command: ProjectCommand) -> SuiteCommandEnding:
     """Run ``command`` with the options that make it report its tests. Raises CannotStart and OSError."""
-    request = await asyncio.to_thread(plan_request, launch_spec, command)
+    request = await asyncio.to_thread(build_names_request, launch_spec, command)
     ended = await _run_request(launch_spec, command, request)
     if ended.ending.kind == "crashed" and request.may_have_caused(ended.output, ended.report):
         ended = await _run_request(launch_spec, command, NamesRequest(command.words))

@@ -10,7 +10,7 @@ import httpx2
 
 from bot.config.agent_settings import AgentSettings, read_gateway_address
 from bot.runner.agents.fence.disk import LocalDisk
-from bot.runner.agents.fence.mounts import plan_fence
+from bot.runner.agents.fence.mounts import build_fence
 from bot.runner.agents.launch import LaunchSpec
 from bot.system.network.proxies import LOOPBACK_HOSTS, matches_no_proxy, parse_proxy_address
 from bot.toolchains.toolchain import Link
@@ -69,7 +69,7 @@ def _is_operators_file(launch_spec: LaunchSpec, path: Path) -> bool:
     if not launch_spec.profile.bubblewrap:
         return True
     disk = LocalDisk()
-    return plan_fence(launch_spec.build_fence_request(agent=True), disk).find_hidden_stop(str(path), disk) is None
+    return build_fence(launch_spec.build_fence_request(agent=True), disk).find_hidden_stop(str(path), disk) is None
 
 
 def _parse_address(address: str) -> httpx2.URL | None:

@@ -36,14 +36,14 @@ class BuildFailed(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class _PlannedBuild:
+class _PreparedBuild:
     package: str
     sibling: Sibling
     files: Mapping[str, str]
     preparation: Sequence[ProjectCommand]
     """The set-up commands before the install. They may make the environment, or bring the package manager."""
     command: ProjectCommand
-    needs: Sequence[_PlannedBuild]
+    needs: Sequence[_PreparedBuild]
     kept: KeptBuild
 
 
@@ -66,15 +66,15 @@ class SiblingBuilder:
             return {}
         linked = self.surroundings.stand_ins if launch_spec.link.builds else ()
         wanted = (*linked, *self.surroundings.local_builds)
-        planned: list[_PlannedBuild] = []
+        prepared: list[_PreparedBuild] = []
         for toolchain in TOOLCHAINS:
             if own := [row for row in wanted if row.pin.toolchain == toolchain.name]:
-                planned += await self._plan_builds(launch_spec, toolchain, own)
-        return await self._provide(launch_spec, planned)
+                prepared += await self._prepare_builds(launch_spec, toolchain, own)
+        return await self._provide(launch_spec, prepared)
 
-    async def _plan_builds(
+    async def _prepare_builds(
         self, launch_spec: LaunchSpec, toolchain: Toolchain, wanted: Sequence[PinnedSibling]
-    ) -> list[_PlannedBuild]:
+    ) -> list[_PreparedBuild]:
         profile = self.parts.profile
         tree = launch_spec.workspace
         rows = await self._add_own_libraries(toolchain, wanted)
@@ -83,24 +83,24 @@ class SiblingBuilder:
         ]
         setup = profile.setup_commands_for(self.base.repository)
         request = LinkRequest(tree, self.surroundings.files, list_root_commands(setup), stand_ins)
-        builds = toolchain.plan_link(request).builds
+        builds = toolchain.prepare_link(request).builds
         preparation = _list_preparation(toolchain, setup)
         conditions = list_build_conditions(launch_spec, self.base)
-        planned: dict[str, _PlannedBuild] = {}
+        prepared: dict[str, _PreparedBuild] = {}
 
-        def plan(package: str, users: tuple[str, ...]) -> _PlannedBuild:
-            if package not in planned:
+        def prepare(package: str, users: tuple[str, ...]) -> _PreparedBuild:
+            if package not in prepared:
                 build = builds[package]
                 sibling = rows[package].sibling
                 command = _add_install_variables(build, setup)
                 # In a circle of dependencies, one package is built against the pinned version of its user.
-                needs = [plan(name, (*users, package)) for name in build.needs if name not in users]
+                needs = [prepare(name, (*users, package)) for name in build.needs if name not in users]
                 inputs = (package, sibling.commit, build.files, [need.kept.key for need in needs])
                 kept = KeptBuild.locate(self._clone_folder, (inputs, preparation, command, conditions))
-                planned[package] = _PlannedBuild(package, sibling, build.files, preparation, command, needs, kept)
-            return planned[package]
+                prepared[package] = _PreparedBuild(package, sibling, build.files, preparation, command, needs, kept)
+            return prepared[package]
 
-        return [plan(row.pin.package, ()) for row in wanted if row.pin.package in builds]
+        return [prepare(row.pin.package, ()) for row in wanted if row.pin.package in builds]
 
     async def _add_own_libraries(
         self, toolchain: Toolchain, wanted: Sequence[PinnedSibling]
@@ -123,14 +123,14 @@ class SiblingBuilder:
     def _clone_folder(self) -> Path:
         return self.parts.workspaces.get_clone(self.base.remote).folder
 
-    async def _provide(self, launch_spec: LaunchSpec, builds: Iterable[_PlannedBuild]) -> dict[str, bytes]:
+    async def _provide(self, launch_spec: LaunchSpec, builds: Iterable[_PreparedBuild]) -> dict[str, bytes]:
         contents = {}
         for build in builds:
             archive = await asyncio.to_thread(build.kept.read) or await self._build_and_keep(launch_spec, build)
             contents[f"{locate_build(build.package)}/{archive.name}"] = archive.content
         return contents
 
-    async def _build_and_keep(self, launch_spec: LaunchSpec, build: _PlannedBuild) -> Archive:
+    async def _build_and_keep(self, launch_spec: LaunchSpec, build: _PreparedBuild) -> Archive:
         needed = await self._provide(launch_spec, build.needs)
         async with self.parts.workspaces.git.take_lock(self._clone_folder / "builds.lock"):
             archive = await asyncio.to_thread(build.kept.read)  # Another slot may have built it meanwhile.
@@ -139,7 +139,7 @@ class SiblingBuilder:
                 await asyncio.to_thread(build.kept.write, archive)
             return archive
 
-    async def _build(self, launch_spec: LaunchSpec, build: _PlannedBuild, needed: Mapping[str, bytes]) -> Archive:
+    async def _build(self, launch_spec: LaunchSpec, build: _PreparedBuild, needed: Mapping[str, bytes]) -> Archive:
         base = self.base
         add_to_log(launch_spec.log, f"=== a build of {build.package} at {build.sibling.commit[:12]}")
         surroundings = replace(self.surroundings, stand_ins=(), move_variables={})

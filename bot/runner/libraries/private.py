@@ -37,7 +37,7 @@ class GitDependencies:
     served: Mapping[str, ServedCopy] = field(default_factory=dict)
     """The copy for each name that has one."""
 
-    def plan_redirection(self, tree: Path, *, has_ssh: bool) -> GitRedirection:
+    def build_redirection(self, tree: Path, *, has_ssh: bool) -> GitRedirection:
         """Return what makes git find the dependencies from the working tree ``tree``."""
         if not self.named:
             return GitRedirection()

@@ -105,7 +105,7 @@ async def _lacks_merged_work(parts: RunnerParts, sibling: Sibling, pin: Pin) -> 
     return await history.lacks_merged_work(pin)
 
 
-def plan_link(
+def prepare_link(
     profile: AgentLaunchProfile,
     repository: str,
     tree: Path,
@@ -126,7 +126,7 @@ def plan_link(
     setup = list_root_commands(profile.setup_commands_for(repository))
     for toolchain in TOOLCHAINS:
         if own := [stand_in for stand_in in stand_ins if stand_in.pin.toolchain == toolchain.name]:
-            part = toolchain.plan_link(LinkRequest(tree, files, setup, own, is_like_pins))
+            part = toolchain.prepare_link(LinkRequest(tree, files, setup, own, is_like_pins))
             link = Link(
                 files={**link.files, **part.files},
                 commands=link.commands + part.commands,

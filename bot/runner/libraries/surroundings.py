@@ -14,7 +14,7 @@ from bot.runner.github.remote import RemoteRepository
 from bot.runner.libraries.addresses import find_unreadable_dependency
 from bot.runner.libraries.private import GitDependencies, fetch_git_dependencies, serve_scratch_merge
 from bot.runner.libraries.siblings import Sibling, SiblingFetcher, SiblingsUnavailable
-from bot.runner.libraries.stand_ins import PinnedSibling, find_pinned_siblings, plan_link
+from bot.runner.libraries.stand_ins import PinnedSibling, find_pinned_siblings, prepare_link
 from bot.runner.parts import RunnerParts
 from bot.runner.prompts.siblings import SiblingNote
 from bot.runner_api.pins import PinnedPackage, SiblingCommit
@@ -73,7 +73,7 @@ class Surroundings:
 
     def add_to_launch_spec(self, launch_spec: LaunchSpec) -> LaunchSpec:
         """Return ``launch_spec`` with the commands, variables and readable folders that these surroundings need."""
-        link = plan_link(
+        link = prepare_link(
             launch_spec.profile,
             launch_spec.repository,
             launch_spec.workspace,
@@ -86,7 +86,7 @@ class Surroundings:
         )
         user = launch_spec.gather_variables(agent=False)
         has_ssh = "GIT_SSH_COMMAND" in (*user.written, *user.listed)
-        redirection = self.dependencies.plan_redirection(launch_spec.workspace, has_ssh=has_ssh)
+        redirection = self.dependencies.build_redirection(launch_spec.workspace, has_ssh=has_ssh)
         return replace(
             launch_spec,
             link=replace(

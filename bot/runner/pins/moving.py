@@ -113,7 +113,7 @@ class PinMover:
         surroundings = replace(self.surroundings, local_builds=builds)
         async with self.tester.check_out(self.head, surroundings) as (checkout, launch_spec):
             tried_locks = await read_patched_locks(checkout, self.lock_patch)
-            moves = [*self._plan_moves(goals, launch_spec.workspace, tried_locks)]
+            moves = [*self._prepare_moves(goals, launch_spec.workspace, tried_locks)]
             for move in moves:
                 if self._log_refusal(move.conflict):
                     raise PinCommandFailed("", move.conflict)
@@ -135,7 +135,7 @@ class PinMover:
         moved = [goal for goal in goals if not self._log_refusal(refusals.get(goal.pin.package, ""))]
         return MovedPins(commit, surroundings, moved)
 
-    def _plan_moves(self, goals: Sequence[PinGoal], tree: Path, tried_locks: Mapping[str, str]) -> Iterator[PinMove]:
+    def _prepare_moves(self, goals: Sequence[PinGoal], tree: Path, tried_locks: Mapping[str, str]) -> Iterator[PinMove]:
         profile = self.tester.parts.profile
         repository = self.head.base.repository
         if own_commands := profile.pin_commands_for(repository):
@@ -148,7 +148,7 @@ class PinMover:
         for toolchain in TOOLCHAINS:
             if targets := [goal.describe_for_toolchain() for goal in goals if goal.pin.toolchain == toolchain.name]:
                 request = MoveRequest(tree, self.surroundings.files, setup, targets, tried_locks, self.commits_builds)
-                yield toolchain.plan_moves(request)
+                yield toolchain.prepare_moves(request)
 
     async def _run_commands(self, move: PinMove, launch_spec: LaunchSpec) -> bool:
         """Run the commands of ``move``, and return False if one of them leaves the pins to a person."""

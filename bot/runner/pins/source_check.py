@@ -11,7 +11,7 @@ from bot.runner.agents.log import add_to_log
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.libraries.builds import BuildFailed
-from bot.runner.libraries.stand_ins import PinnedSibling, plan_link
+from bot.runner.libraries.stand_ins import PinnedSibling, prepare_link
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.set_up import run_set_up
@@ -25,7 +25,7 @@ async def check_library_sources(
     Nothing runs unless one of them names a source. In ``surroundings``, the set-up must still get the old libraries.
     Raises Outage, OSError and CannotStart.
     """
-    link = plan_link(tester.parts.profile, target.base.repository, Path("tree"), surroundings.files, pinned)
+    link = prepare_link(tester.parts.profile, target.base.repository, Path("tree"), surroundings.files, pinned)
     if not link.may_lose_sources:
         return None
     add_to_log(tester.log, "=== a check that this project has the sources of its libraries' new packages")

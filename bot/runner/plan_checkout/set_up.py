@@ -14,7 +14,7 @@ from bot.runner.git.served import ServedCopy
 from bot.runner.git.tree import WorkingTree
 from bot.runner.libraries.checkout import PlainCheckout, prepare_checkout
 from bot.runner.libraries.siblings import Sibling
-from bot.runner.libraries.stand_ins import plan_link
+from bot.runner.libraries.stand_ins import prepare_link
 from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
 from bot.runner.local_files.supply import withhold_secret_variables
 from bot.runner.parts import RunnerParts
@@ -29,7 +29,7 @@ _OUTSIDE_PREFIX = "../"
 
 
 class _CheckoutAmongClones(PlainCheckout):
-    """A person's clone. The files beside it belong to all clones, and come from :func:`plan_shared_link_files`."""
+    """A person's clone. The files beside it belong to all clones, and come from :func:`build_shared_link_files`."""
 
     async def write_dependency_files(self, served: Sequence[ServedCopy], link_files: Mapping[str, str]) -> None:
         inside = {path: text for path, text in link_files.items() if not path.startswith(_OUTSIDE_PREFIX)}
@@ -107,7 +107,7 @@ async def prepare_set_up(
     return CloneSetUp(clone, surroundings.add_to_launch_spec(launch_spec), surroundings)
 
 
-def plan_shared_link_files(set_ups: Sequence[CloneSetUp]) -> dict[str, str]:
+def build_shared_link_files(set_ups: Sequence[CloneSetUp]) -> dict[str, str]:
     """Return the files that links need beside the clones. All clones read them, so they name all stand-ins."""
     # Each clone's own link refuses the sources that it would lose.
     stand_ins = {
@@ -120,7 +120,7 @@ def plan_shared_link_files(set_ups: Sequence[CloneSetUp]) -> dict[str, str]:
         launch_spec = set_up.launch_spec
         if paths := [path for path in launch_spec.link.files if path.startswith(_OUTSIDE_PREFIX)]:
             files = set_up.surroundings.files
-            link = plan_link(
+            link = prepare_link(
                 launch_spec.profile, launch_spec.repository, launch_spec.workspace, files, [*stand_ins.values()]
             )
             texts |= {path.removeprefix(_OUTSIDE_PREFIX): link.files[path] for path in paths}

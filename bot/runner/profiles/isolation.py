@@ -13,7 +13,7 @@ from bot.config.variables import BUBBLEWRAP_VARIABLE
 from bot.runner.agents.fence.bubblewrap import TRIAL_SECONDS, find_start_problem
 from bot.runner.agents.fence.choices import read_choices, save_isolation, save_obstacle
 from bot.runner.agents.fence.disk import LocalDisk
-from bot.runner.agents.fence.mounts import plan_fence
+from bot.runner.agents.fence.mounts import build_fence
 from bot.runner.agents.launch import CannotStart, LaunchSpec, ProgramHidden
 from bot.runner.agents.profile_keys import SharedPaths
 from bot.runner.agents.profiles import AgentLaunchProfile, ProfileLoader, load_profiles
@@ -141,7 +141,7 @@ def _build_agent_home(launch_spec: LaunchSpec) -> AgentHome:
     request = launch_spec.build_fence_request(agent=True)
     return AgentHome(
         request=replace(request, variables=variables),
-        fence=plan_fence(request, LocalDisk()),
+        fence=build_fence(request, LocalDisk()),
         variables=variables,
         has_gateway=find_gateway(launch_spec) is not None,
     )

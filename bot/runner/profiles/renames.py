@@ -27,7 +27,7 @@ POLL_INTERVAL_SECONDS = 30
 _IdsByHost = dict[str, dict[str, RepoId]]
 
 
-def plan_renames(ids: Mapping[str, RepoId], names: RepositoryNames) -> dict[str, str]:
+def choose_new_names(ids: Mapping[str, RepoId], names: RepositoryNames) -> dict[str, str]:
     """Return the new name of each entry that needs one. ``ids`` says whose commands an entry has.
 
     An entry whose name another repository has taken, and that has nowhere to go, gets a name that matches none.
@@ -59,14 +59,14 @@ def follow_renames(names: RepositoryNames, environment: Mapping[str, str]) -> li
         accepted = load_accepted_tests(environment)
         known = _read_ids(ids_file).get(host, {})
         ids = _identify_entries(accepted, known, names)
-        renames = plan_renames(ids, names)
+        renames = choose_new_names(ids, names)
         if renames or ids != known:
             with closing(FileLock(ids_file.with_suffix(".lock"), wait=True)):
                 # Another runner may have been quicker.
                 accepted = load_accepted_tests(environment)
                 ids_by_host = _read_ids(ids_file)
                 ids = _identify_entries(accepted, ids_by_host.get(host, {}), names)
-                renames = plan_renames(ids, names)
+                renames = choose_new_names(ids, names)
                 rename_accepted_commands(renames, environment)
                 ids_by_host[host] = {renames.get(name, name): repo for name, repo in ids.items()}
                 write_atomically(ids_file, json.dumps(ids_by_host, indent=2))

@@ -13,11 +13,11 @@ from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import AgentLaunchProfile, build_plain_profile, load_accepted_tests
 from bot.runner.folder import Folder
 from bot.runner.profiles.recorded import load_local_profile
-from bot.runner_api.preflight import CommandChange, PlannedCommands
+from bot.runner_api.preflight import CommandChange, ExpectedCommands
 from bot.toolchains.project_command import ProjectCommand
 
 
-def describe_commands(profile: AgentLaunchProfile, repository: str, environment: Mapping[str, str]) -> PlannedCommands:
+def describe_commands(profile: AgentLaunchProfile, repository: str, environment: Mapping[str, str]) -> ExpectedCommands:
     """Return the commands that apply to ``repository`` without secrets, and whether the profile's file has some."""
     secrets = gather_secrets(profile, environment, ())
     setup = profile.setup_commands_for(repository)
@@ -26,7 +26,7 @@ def describe_commands(profile: AgentLaunchProfile, repository: str, environment:
     def format_masked(command: ProjectCommand) -> str:
         return format_command(replace(command, words=tuple(map(secrets.mask, command.words))))
 
-    return PlannedCommands(
+    return ExpectedCommands(
         profile=profile.name,
         repository=repository,
         setup=tuple(map(format_masked, setup)),

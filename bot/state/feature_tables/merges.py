@@ -123,7 +123,7 @@ class UntestedReason(StrEnum):
     NO_RUNNER = "no-runner"
 
 
-class MergeTestPlan(Record):
+class AnnouncedMergeTest(Record):
     """What the requester was told: that ``profile`` tests the merge if something has moved, or why none does."""
 
     profile: str = ""
@@ -300,7 +300,7 @@ class RequestedPull(Record):
     note: MergeNote | None = None
     despite_checks: bool = False
     """Whether the requester overrode the checks of this pull request by name."""
-    test_plan: MergeTestPlan = MergeTestPlan()
+    announced_test: AnnouncedMergeTest = field(name="test_plan", default=AnnouncedMergeTest())
     may_update: bool = False
     """Whether the requester was told that ecos merges ``base`` into the branch if that must be up to date."""
     judged_base: str = ""

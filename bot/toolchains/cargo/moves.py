@@ -1,4 +1,4 @@
-"""Plans the move of a project's pins of crates."""
+"""Prepares the move of a project's pins of crates."""
 
 import re
 from collections.abc import Iterable, Iterator, Mapping
@@ -23,7 +23,7 @@ _DEFAULT_SOURCE = "registry+https://github.com/rust-lang/crates.io-index"
 _PATCHED_MANIFEST = f"{MOVE_FOLDER}/patched-cargo.toml"
 
 
-def plan_crate_moves(request: MoveRequest) -> PinMove:
+def prepare_crate_moves(request: MoveRequest) -> PinMove:
     from_registry = [target for target in request.targets if target.pin.kind is PinKind.RELEASE]
     versions = {target.pin.package: _choose_version(target) for target in from_registry}
     known = _list_known_crates(request.files)
@@ -39,11 +39,11 @@ def plan_crate_moves(request: MoveRequest) -> PinMove:
                 "Raise that version, or move the pin yourself after the release."
             )
     targets = [target for target in request.targets if target.pin.package not in refusals]
-    move = _plan_possible_moves(replace(request, targets=targets), versions) if targets else PinMove()
+    move = _prepare_possible_moves(replace(request, targets=targets), versions) if targets else PinMove()
     return replace(move, refusals=refusals)
 
 
-def _plan_possible_moves(request: MoveRequest, versions: Mapping[str, str]) -> PinMove:
+def _prepare_possible_moves(request: MoveRequest, versions: Mapping[str, str]) -> PinMove:
     texts = dict(request.files.texts)
     for target in request.targets:
         for path, declaration in _iter_moving_declarations(request.files, target):

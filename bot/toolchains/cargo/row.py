@@ -13,7 +13,7 @@ from bot.toolchains.cargo.lock import (
     list_locked_packages,
 )
 from bot.toolchains.cargo.manifest import MANIFEST, list_declarations, moves_only_in_manifest
-from bot.toolchains.cargo.moves import GIT_VARIABLES, plan_crate_moves
+from bot.toolchains.cargo.moves import GIT_VARIABLES, prepare_crate_moves
 from bot.toolchains.cargo.pins import ROW_NAME, find_declared_pins, find_locked_pins
 from bot.toolchains.cargo.suite import RUST_SUITE
 from bot.toolchains.cargo.workspace import list_declared, list_member_folders, map_crates
@@ -70,7 +70,7 @@ class Cargo(Toolchain):
         crates = (crate for crate in map_crates(files).values() if crate.folder == folder)
         return find_declared_pins((dependency for crate in crates for dependency in crate.dependencies), library)
 
-    def plan_link(self, request: LinkRequest) -> Link:
+    def prepare_link(self, request: LinkRequest) -> Link:
         for stand_in in request.stand_ins:
             if refusal := refuse_lost_sources(request, stand_in):
                 return Link(commands=(refusal,), may_lose_sources=True)
@@ -79,8 +79,8 @@ class Cargo(Toolchain):
         folders = json.dumps(sorted({stand_in.folder.name for stand_in in request.stand_ins}))
         return Link(files={"../.cargo/config.toml": f"paths = {folders}\n"})
 
-    def plan_moves(self, request: MoveRequest) -> PinMove:
-        return plan_crate_moves(request)
+    def prepare_moves(self, request: MoveRequest) -> PinMove:
+        return prepare_crate_moves(request)
 
     def list_packages(self, path: str, text: str) -> set[ResolvedPackage]:
         if path.endswith(LOCK_FILE):

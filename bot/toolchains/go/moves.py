@@ -1,4 +1,4 @@
-"""Plans the move of a project's pins of Go's modules."""
+"""Prepares the move of a project's pins of Go's modules."""
 
 import posixpath
 from collections.abc import Iterator, Sequence
@@ -11,7 +11,7 @@ from bot.toolchains.project_command import Command
 from bot.toolchains.toolchain import MoveRequest, MoveTarget, PinMove
 
 
-def plan_module_moves(request: MoveRequest) -> PinMove:
+def prepare_module_moves(request: MoveRequest) -> PinMove:
     replaced = {entry.module for entry in read_file(request.files, WORKSPACE_FILE).replacements}
     refusals = {
         module: f"ecos cannot move {module}, since {WORKSPACE_FILE} replaces it. Change its version there."

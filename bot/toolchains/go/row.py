@@ -20,7 +20,7 @@ from bot.toolchains.go.module_file import (
     read_go_version,
     shorten_version,
 )
-from bot.toolchains.go.moves import plan_module_moves
+from bot.toolchains.go.moves import prepare_module_moves
 from bot.toolchains.go.suite import GO_SUITE
 from bot.toolchains.go.workspace import (
     CHECKSUM_FILE,
@@ -80,7 +80,7 @@ class Go(Toolchain):
         required = ModuleFile(versions=read_file(files, posixpath.join(folder, MANIFEST)).versions)
         return _find_pins([required], ModuleFile(), library)
 
-    def plan_link(self, request: LinkRequest) -> Link:
+    def prepare_link(self, request: LinkRequest) -> Link:
         for stand_in in request.stand_ins:
             if refusal := refuse_lost_sources(request, stand_in):
                 return Link(commands=(refusal,), may_lose_sources=True)
@@ -106,8 +106,8 @@ class Go(Toolchain):
         path = f"{LINKS_FOLDER}/go/{WORKSPACE_FILE}"
         return Link(files={path: "\n".join(lines) + "\n"}, variables={"GOWORK": str(request.tree / path)})
 
-    def plan_moves(self, request: MoveRequest) -> PinMove:
-        return plan_module_moves(request)
+    def prepare_moves(self, request: MoveRequest) -> PinMove:
+        return prepare_module_moves(request)
 
     def list_packages(self, path: str, text: str) -> set[ResolvedPackage]:
         # A file of checksums chooses nothing, and also has versions that are never built.

@@ -24,11 +24,11 @@ def is_built_from_git(files: ProjectFiles) -> bool:
     return any("workspaces" in each or as_table(each, "scripts").keys() & _BUILD_SCRIPTS for each in manifests)
 
 
-def plan_with_committed_builds(
-    plan: Callable[[MoveRequest, Targets], PinMove], request: MoveRequest, targets: Targets
+def prepare_with_committed_builds(
+    prepare_move: Callable[[MoveRequest, Targets], PinMove], request: MoveRequest, targets: Targets
 ) -> PinMove:
-    """Return the move of ``plan``, with the local builds among the project's files."""
-    edits = plan(request, targets).edits
+    """Return the move of ``prepare_move``, with the local builds among the project's files."""
+    edits = prepare_move(request, targets).edits
     files = apply_edits(request.files, edits)
     builds = {name: format_build_specifier(name, _FOLDER) for name, target in targets.items() if not target.target}
     texts = _name_builds(files, builds)
@@ -36,7 +36,7 @@ def plan_with_committed_builds(
     steps.add_builds(targets, _FOLDER)
     steps.add_script("write", {**texts, f"{_FOLDER}/.gitignore": "!*\n"})
     others = {name: target for name, target in targets.items() if name not in builds}
-    rest = plan(replace(request, files=apply_edits(files, texts)), others)
+    rest = prepare_move(replace(request, files=apply_edits(files, texts)), others)
     return PinMove(edits=edits, commands=(*steps.commands, *rest.commands), files={**steps.files, **rest.files})
 
 

@@ -1,4 +1,4 @@
-"""Plans the link of npm and pnpm, which the script ``link.cjs`` carries out."""
+"""Prepares the link of npm and pnpm, which the script ``link.cjs`` carries out."""
 
 import json
 import re
@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 
 from msgspec.structs import asdict
 
-from bot.toolchains.node.link_builds import plan_build_steps
+from bot.toolchains.node.link_builds import prepare_build_steps
 from bot.toolchains.node.link_sources import choose_build_registries, list_named_sources
 from bot.toolchains.node.options import IGNORE_SCRIPTS, list_link_options
 from bot.toolchains.node.package_json import read_manifest
@@ -22,7 +22,7 @@ _BUILD_OPTION_PATTERN = re.compile(r"--(ignore-scripts$|(@.*:)?registry=|allow-(
 _INSTALL_SCRIPTS = {"preinstall", "install", "postinstall", "prepare"}
 
 
-def plan_script_link(
+def prepare_script_link(
     toolchain: Toolchain,
     request: LinkRequest,
     members: Mapping[str, Table],
@@ -40,7 +40,9 @@ def plan_script_link(
         stand_in.pin.package: _write_recipe(stand_in, request.stand_ins, options, sources[stand_in.pin.package])
         for stand_in in request.stand_ins
     }
-    builds = {stand_in.pin.package: _plan_build(stand_in, request.stand_ins, recipes) for stand_in in request.stand_ins}
+    builds = {
+        stand_in.pin.package: _prepare_build(stand_in, request.stand_ins, recipes) for stand_in in request.stand_ins
+    }
     stand_ins = [
         {**recipes[stand_in.pin.package], "exceptions": list_exceptions(stand_in.pin)} for stand_in in request.stand_ins
     ]
@@ -68,7 +70,7 @@ def _write_recipe(
     stand_in: StandIn, stand_ins: Sequence[StandIn], options: Iterable[str], sources: Sequence[Source]
 ) -> Table:
     """Return what the script must know to build ``stand_in``."""
-    steps = plan_build_steps(stand_in, stand_ins)
+    steps = prepare_build_steps(stand_in, stand_ins)
     return {
         "name": stand_in.pin.package,
         "packageName": get_text(read_manifest(stand_in.package_files), "name"),
@@ -84,8 +86,8 @@ def _write_recipe(
     }
 
 
-def _plan_build(stand_in: StandIn, stand_ins: Sequence[StandIn], recipes: Mapping[str, Table]) -> Build:
-    needs = plan_build_steps(stand_in, stand_ins).needs
+def _prepare_build(stand_in: StandIn, stand_ins: Sequence[StandIn], recipes: Mapping[str, Table]) -> Build:
+    needs = prepare_build_steps(stand_in, stand_ins).needs
     return Build(
         files=_list_script_files([recipes[package] for package in (stand_in.pin.package, *needs)]),
         command=("node", _SCRIPT, "build", stand_in.pin.package),

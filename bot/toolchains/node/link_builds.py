@@ -19,7 +19,7 @@ class BuildSteps(Record):
     """The packages of other siblings that stand in during the build."""
 
 
-def plan_build_steps(stand_in: StandIn, stand_ins: Sequence[StandIn]) -> BuildSteps:
+def prepare_build_steps(stand_in: StandIn, stand_ins: Sequence[StandIn]) -> BuildSteps:
     files = stand_in.library.files
     folder = stand_in.pin.folder
     manifests = read_all_members(files) | {"": read_manifest(files)}

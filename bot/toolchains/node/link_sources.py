@@ -178,7 +178,7 @@ def _read_selected(selector: str) -> str:
     return name[1] if name else ALL_PACKAGES
 
 
-@lru_cache(maxsize=8)  # A link is planned for each checkout, and a large lock file takes a second.
+@lru_cache(maxsize=8)  # A link is prepared for each checkout, and a large lock file takes a second.
 def _read_lock_sources(path: str, text: str) -> Sequence[Source]:
     if path.endswith(npm_lock.LOCK_FILES):
         return _list_locked_sources(path, npm_lock.list_locked_packages(parse_json(text)))

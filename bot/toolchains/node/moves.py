@@ -1,4 +1,4 @@
-"""Plans what the moves of npm and pnpm share. The script ``move.cjs`` writes the files between their commands."""
+"""Prepares what the moves of npm and pnpm share. The script ``move.cjs`` writes the files between their commands."""
 
 import json
 import posixpath

@@ -1,4 +1,4 @@
-"""Plans how npm moves pins."""
+"""Prepares how npm moves pins."""
 
 from functools import partial
 
@@ -29,7 +29,7 @@ from bot.toolchains.unchecked import Table
 _OPTIONS = ("--ignore-scripts", "--prefer-online", "--no-audit", "--no-fund")
 
 
-def plan_npm_move(request: MoveRequest, targets: Targets, setup_options: Command) -> PinMove:
+def prepare_npm_move(request: MoveRequest, targets: Targets, setup_options: Command) -> PinMove:
     members = read_workspace_members(request.files)
     edits = rewrite_manifests(request.files, members, partial(move_to_target, targets))
     files = apply_edits(request.files, edits)

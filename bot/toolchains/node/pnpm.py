@@ -10,8 +10,8 @@ from bot.toolchains.checks import Proposal
 from bot.toolchains.node.checks import propose_node_commands
 from bot.toolchains.node.committed_builds import is_built_from_git
 from bot.toolchains.node.downloads import DEFAULT_REGISTRY, format_specifier, list_git_requirements, list_registries
-from bot.toolchains.node.link import build_refusal, is_other_series, plan_script_link
-from bot.toolchains.node.move_planning import plan_node_moves
+from bot.toolchains.node.link import build_refusal, is_other_series, prepare_script_link
+from bot.toolchains.node.move_preparation import prepare_node_moves
 from bot.toolchains.node.options import list_move_options
 from bot.toolchains.node.package_json import (
     MANIFEST,
@@ -30,7 +30,7 @@ from bot.toolchains.node.pnpm_lock import (
     list_locked_packages,
     moves_only_in_lock,
 )
-from bot.toolchains.node.pnpm_move import plan_pnpm_move
+from bot.toolchains.node.pnpm_move import prepare_pnpm_move
 from bot.toolchains.node.pnpm_settings import (
     SETTINGS_FILE,
     list_young_releases,
@@ -98,7 +98,7 @@ class Pnpm(Toolchain):
     def find_required_pins(self, files: ProjectFiles, folder: str, library: Library) -> list[Pin]:
         return find_passed_on_pins(self.name, files, folder, library)
 
-    def plan_link(self, request: LinkRequest) -> Link:
+    def prepare_link(self, request: LinkRequest) -> Link:
         dependencies = list_locked_dependencies(_read_lock(request.files))
 
         def list_exceptions(pin: Pin) -> list[str]:
@@ -109,15 +109,15 @@ class Pnpm(Toolchain):
             ]
 
         members = read_members(request.files, read_settings(request.files).get("packages"))
-        link = plan_script_link(self, request, members, list_exceptions=list_exceptions)
+        link = prepare_script_link(self, request, members, list_exceptions=list_exceptions)
         for stand_in in request.stand_ins:
             if refusal := _refuse_override(request.files, stand_in.pin.package):
                 return replace(link, commands=build_refusal(refusal))
         return link
 
-    def plan_moves(self, request: MoveRequest) -> PinMove:
-        plan = partial(plan_pnpm_move, setup_options=tuple(list_move_options(self, request.setup)))
-        return plan_node_moves(request, _list_declared(request.files), _refuse_override, plan)
+    def prepare_moves(self, request: MoveRequest) -> PinMove:
+        prepare_move = partial(prepare_pnpm_move, setup_options=tuple(list_move_options(self, request.setup)))
+        return prepare_node_moves(request, _list_declared(request.files), _refuse_override, prepare_move)
 
     def is_set_up_by_users(self, files: ProjectFiles) -> bool:
         return is_built_from_git(files)

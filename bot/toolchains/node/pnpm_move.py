@@ -1,4 +1,4 @@
-"""Plans how pnpm moves pins."""
+"""Prepares how pnpm moves pins."""
 
 import re
 from collections.abc import Iterable, Iterator, Mapping
@@ -55,7 +55,7 @@ _PRUNING_PATTERN = re.compile(r"^ *(?:(?:cleanupUnusedCatalogs|catalogPrune): tr
 """Matches the settings with which pnpm would drop a catalog's entry, while the manifests name a version instead."""
 
 
-def plan_pnpm_move(request: MoveRequest, targets: Targets, setup_options: Command) -> PinMove:
+def prepare_pnpm_move(request: MoveRequest, targets: Targets, setup_options: Command) -> PinMove:
     members = read_members(request.files, read_settings(request.files).get("packages"))
     move = partial(_move_specifier, targets)
     edits = rewrite_manifests(request.files, members, move) | rewrite_catalogs(request.files, move)

@@ -1,4 +1,4 @@
-"""Plans the link of Python packages, which ``link_script.py`` carries out for both uv and pip."""
+"""Prepares the link of Python packages, which ``link_script.py`` carries out for both uv and pip."""
 
 import json
 from collections.abc import Collection, Iterable, Mapping
@@ -10,7 +10,12 @@ from msgspec.structs import asdict
 from bot.basics.record import Record
 from bot.basics.vocabulary import PinKind
 from bot.toolchains.project_command import Command
-from bot.toolchains.python.link_sources import SourcePlan, list_index_options, list_new_build_requirements, plan_sources
+from bot.toolchains.python.link_sources import (
+    SourceChoices,
+    choose_sources,
+    list_index_options,
+    list_new_build_requirements,
+)
 from bot.toolchains.python.requirements import Requirement, parse_version
 from bot.toolchains.sources import ALL_PACKAGES, may_lose_any
 from bot.toolchains.toolchain import LINKS_FOLDER, Build, Link, LinkRequest, StandIn, locate_build
@@ -28,7 +33,7 @@ class PythonEnvironment(Record):
     """Whether the set-up is known to make it in the working tree. If not, the tests may run with any Python."""
 
 
-def plan_python_link(
+def prepare_python_link(
     request: LinkRequest,
     environment: PythonEnvironment,
     *,
@@ -42,13 +47,13 @@ def plan_python_link(
     """
     pins = {(name, version) for name, version in locked if parse_version(version)}
     linked = {stand_in.pin.package for stand_in in request.stand_ins}
-    sources = plan_sources(request, requirements, uses_uv=environment.uses_uv)
+    sources = choose_sources(request, requirements, uses_uv=environment.uses_uv)
     of_others = [source for named in sources.named.values() for source in named if source.packages not in linked]
     only_checks_indexes = request.is_like_pins and all(source.packages == ALL_PACKAGES for source in of_others)
     installs = _choose_project_installs([*install_commands])
     origins = _describe_origins(request, sources, requirements, dict(sorted(pins)), uses_uv=environment.uses_uv)
-    # These are the fields of the script's `LinkPlan`. The script starts programs, so it is never imported.
-    plan = {
+    # These are the fields of the script's `LinkSpec`. The script starts programs, so it is never imported.
+    spec = {
         "uses_uv": environment.uses_uv,
         "is_in_tree": environment.is_in_tree,
         "siblings": [_describe_sibling(stand_in, origins, sources, requirements) for stand_in in request.stand_ins],
@@ -59,9 +64,9 @@ def plan_python_link(
     }
     # The variable also reaches an agent that is written in Python, so it is set only where it is needed.
     import_path = {"PYTHONPATH": str(request.tree / _FOLDER / "packages")}
-    builds = {package: _plan_build(origin, environment, installs) for package, origin in origins.items()}
+    builds = {package: _prepare_build(origin, environment, installs) for package, origin in origins.items()}
     return Link(
-        files=_build_script_files(plan),
+        files=_build_script_files(spec),
         commands=((*environment.python, f"{_FOLDER}/link.py"),),
         variables={} if environment.is_in_tree else import_path,
         builds={} if only_checks_indexes else builds,
@@ -71,7 +76,7 @@ def plan_python_link(
 
 def _describe_origins(
     request: LinkRequest,
-    sources: SourcePlan,
+    sources: SourceChoices,
     requirements: Collection[Requirement],
     versions: Mapping[str, str],
     *,
@@ -94,7 +99,7 @@ def _describe_origins(
 def _describe_sibling(
     stand_in: StandIn,
     origins: Mapping[str, Mapping[str, object]],
-    sources: SourcePlan,
+    sources: SourceChoices,
     requirements: Iterable[Requirement],
 ) -> dict[str, object]:
     """Return the fields of the script's ``Sibling``."""
@@ -105,8 +110,8 @@ def _describe_sibling(
     }
 
 
-def _describe_sources(request: LinkRequest, sources: SourcePlan, *, uses_uv: bool) -> dict[str, list[str]]:
-    """Return those fields of the script's ``LinkPlan`` that say where the installer may get packages."""
+def _describe_sources(request: LinkRequest, sources: SourceChoices, *, uses_uv: bool) -> dict[str, list[str]]:
+    """Return those fields of the script's ``LinkSpec`` that say where the installer may get packages."""
     adds_indexes = uses_uv and not request.is_like_pins
     return {
         "sourced": sorted(sources.sourced),
@@ -123,10 +128,10 @@ def _list_locked_requirements(pins: Collection[tuple[str, str]], linked: Collect
     return [f"{name}=={version}" for name, version in sorted(pins) if names.count(name) == 1]
 
 
-def _build_script_files(plan: Mapping[str, object]) -> dict[str, str]:
-    """Return the copy of the script and the ``plan`` that it reads, by their paths from the working tree."""
+def _build_script_files(spec: Mapping[str, object]) -> dict[str, str]:
+    """Return the copy of the script and the ``spec`` that it reads, by their paths from the working tree."""
     script = resources.files(__package__).joinpath("link_script.py").read_text("utf-8")
-    return {f"{_FOLDER}/link.py": script, f"{_FOLDER}/plan.json": json.dumps(plan)}
+    return {f"{_FOLDER}/link.py": script, f"{_FOLDER}/plan.json": json.dumps(spec)}
 
 
 def _describe_location(stand_in: StandIn, versions: Mapping[str, str]) -> dict[str, str]:
@@ -147,16 +152,16 @@ def _list_build_indexes(request: LinkRequest, stand_in: StandIn) -> list[str]:
     return [] if is_built_by_project else list_index_options(request.files, [stand_in])
 
 
-def _plan_build(origin: Mapping[str, object], environment: PythonEnvironment, installs: list[Command]) -> Build:
+def _prepare_build(origin: Mapping[str, object], environment: PythonEnvironment, installs: list[Command]) -> Build:
     python = environment.python
     if python[:2] == ("uv", "run") and "--no-project" not in python:
         # This makes the environment that `uv sync` would make, and installs nothing.
         words = [part for command in installs for word in command for part in word.split("=", 1)]
         chosen = [f"--python={value}" for option, value in pairwise(words) if option in ("--python", "-p")]
         python = ("uv", "run", "--no-sync", *chosen[-1:], "python")
-    plan = {"origin": origin, "uses_uv": environment.uses_uv, "install_commands": installs}
+    spec = {"origin": origin, "uses_uv": environment.uses_uv, "install_commands": installs}
     return Build(
-        files=_build_script_files(plan),
+        files=_build_script_files(spec),
         command=(*python, f"{_FOLDER}/link.py", "build", str(origin["folder"])),
     )
 

@@ -90,7 +90,7 @@ class Sibling(Origin):
 
 
 @dataclass(frozen=True)
-class LinkPlan:
+class LinkSpec:
     """What ``plan.json`` beside the script asks for."""
 
     uses_uv: bool
@@ -126,40 +126,40 @@ class Wheel:
     provided_extras: list[str]
 
 
-def link_siblings(plan: LinkPlan, scratch: Path) -> None:
-    options = gather_index_options(plan.install_commands)
-    if plan.only_checks_indexes and not check_indexes(plan.siblings, options, uses_uv=plan.uses_uv)[1]:
+def link_siblings(spec: LinkSpec, scratch: Path) -> None:
+    options = gather_index_options(spec.install_commands)
+    if spec.only_checks_indexes and not check_indexes(spec.siblings, options, uses_uv=spec.uses_uv)[1]:
         return
     is_in_tree = Path.cwd().resolve() in Path(sys.prefix).resolve().parents
-    if plan.is_in_tree and not is_in_tree:
+    if spec.is_in_tree and not is_in_tree:
         sys.exit(
             f"The siblings cannot be linked, since the environment {sys.prefix} is outside the working tree. "
             "Let the set-up install into `.venv`, or name its environment with `uv pip install --python`."
         )
     shutil.rmtree(PACKAGES_FOLDER, ignore_errors=True)
     wheels = []
-    for sibling in plan.siblings:
+    for sibling in spec.siblings:
         # A ready-made wheel may have been built with an index that the installer of a git pin will lack.
-        check_build_sources(sibling, options, uses_uv=plan.uses_uv)
-        file = find_ready_wheel(sibling) or build_wheel(sibling, options, scratch, uses_uv=plan.uses_uv)
+        check_build_sources(sibling, options, uses_uv=spec.uses_uv)
+        file = find_ready_wheel(sibling) or build_wheel(sibling, options, scratch, uses_uv=spec.uses_uv)
         wheels.append(read_wheel(sibling, file))
     replaced_modules = [module for wheel in wheels for module in list_installed_modules(wheel.name)]
-    install_dependencies(plan, wheels, add_indexes(plan.index_options, options), scratch)
+    install_dependencies(spec, wheels, add_indexes(spec.index_options, options), scratch)
     hide_removed_modules(replaced_modules)
     if is_in_tree:
         extend_import_path()
 
 
-def install_dependencies(plan: LinkPlan, wheels: list[Wheel], options: list[str], scratch: Path) -> None:
+def install_dependencies(spec: LinkSpec, wheels: list[Wheel], options: list[str], scratch: Path) -> None:
     """Install ``wheels`` with what they need. If the installer lacks an index of theirs, that must need no index."""
-    install = install_with_uv if plan.uses_uv else install_with_pip
-    options, lost = check_indexes(plan.siblings, options, uses_uv=plan.uses_uv)
+    install = install_with_uv if spec.uses_uv else install_with_pip
+    options, lost = check_indexes(spec.siblings, options, uses_uv=spec.uses_uv)
     if not lost:
-        install(plan, wheels, options, scratch)
+        install(spec, wheels, options, scratch)
         return
     refusal = explain_refusal("they need a new package", lost)
     try:
-        install(plan, wheels, ["--no-index"], scratch)
+        install(spec, wheels, ["--no-index"], scratch)
     except LinkError as error:
         raise LinkError(f"{error}\n{refusal}") from None
     # The user's own settings may still name a folder of wheels.
@@ -433,11 +433,11 @@ def find_installed_packages() -> dict[str, metadata.Distribution]:
     return {read_name(package.metadata["Name"]): package for package in packages if package.metadata["Name"]}
 
 
-def constrain_packages(plan: LinkPlan, wheels: list[Wheel], extras: dict[str, set[str]]) -> dict[str, str]:
+def constrain_packages(spec: LinkSpec, wheels: list[Wheel], extras: dict[str, set[str]]) -> dict[str, str]:
     """Return by name the constraints that keep a registry's package from replacing one with another source."""
     installed = find_installed_packages()
-    held = set(plan.held)
-    sourced = set(plan.sourced)
+    held = set(spec.held)
+    sourced = set(spec.sourced)
     for wheel in wheels:
         required = list_active_requirements(wheel, extras[wheel.name])
         sourced |= {read_name(line) for line in required if has_address(line)}
@@ -451,7 +451,7 @@ def constrain_packages(plan: LinkPlan, wheels: list[Wheel], extras: dict[str, se
         dependents += addressed - free
         free |= addressed
     from_address = {name for name, package in installed.items() if package.read_text("direct_url.json")}
-    named = {source["packages"] for sibling in plan.siblings for source in sibling.sources} - {ALL_PACKAGES}
+    named = {source["packages"] for sibling in spec.siblings for source in sibling.sources} - {ALL_PACKAGES}
     # A name that a sibling requires without an address is never free, whatever its pinned version said.
     plain = {read_name(line) for wheel in wheels for line in list_active_requirements(wheel, extras[wheel.name])}
     held |= named - (free - plain)
@@ -462,11 +462,11 @@ def constrain_packages(plan: LinkPlan, wheels: list[Wheel], extras: dict[str, se
     }
 
 
-def resolve(plan: LinkPlan, command: list[str], held: dict[str, str], scratch: Path) -> None:
+def resolve(spec: LinkSpec, command: list[str], held: dict[str, str], scratch: Path) -> None:
     """Run an installer's ``command`` with the locked versions, or without them if a sibling needs others."""
     file = scratch / "constraints.txt"
     command = [*command, "--constraint", str(file)]
-    constraints = [*held.values(), *plan.source_constraints]
+    constraints = [*held.values(), *spec.source_constraints]
     problem = "their dependencies cannot be installed"
     if held:
         problem += (
@@ -477,27 +477,27 @@ def resolve(plan: LinkPlan, command: list[str], held: dict[str, str], scratch: P
     # Nothing is installed into the environment, so it may be a Python that the system manages.
     variables = {"PIP_BREAK_SYSTEM_PACKAGES": "1", "UV_BREAK_SYSTEM_PACKAGES": "1"}
     try:
-        file.write_text("\n".join((*plan.locked, *constraints)), "utf-8")
+        file.write_text("\n".join((*spec.locked, *constraints)), "utf-8")
         run(problem, command, variables)
     except LinkError:
         file.write_text("\n".join(constraints), "utf-8")
         try:
-            run(problem, [*command, *(["--refresh"] if plan.uses_uv else [])], variables)
+            run(problem, [*command, *(["--refresh"] if spec.uses_uv else [])], variables)
         except LinkError as error:
-            raise LinkError(f"{error}{name_held_sources(plan, held, str(error).replace(problem, ''))}") from None
+            raise LinkError(f"{error}{name_held_sources(spec, held, str(error).replace(problem, ''))}") from None
 
 
-def name_held_sources(plan: LinkPlan, held: dict[str, str], output: str) -> str:
+def name_held_sources(spec: LinkSpec, held: dict[str, str], output: str) -> str:
     """Return where the siblings name the sources of those packages ``held`` that may have stopped the installer."""
     # pip does not say which constraint it could not meet.
     blamed = {name for name in held if name in output or "ResolutionImpossible" in output}
     places = {
-        source["place"] for sibling in plan.siblings for source in sibling.sources if source["packages"] in blamed
+        source["place"] for sibling in spec.siblings for source in sibling.sources if source["packages"] in blamed
     }
     return f" The source is in {', '.join(sorted(places))}. {NAMESAKE_WARNING}" if places else ""
 
 
-def install_with_uv(plan: LinkPlan, wheels: list[Wheel], options: list[str], scratch: Path) -> None:
+def install_with_uv(spec: LinkSpec, wheels: list[Wheel], options: list[str], scratch: Path) -> None:
     """Let uv resolve and install in one step, so that nothing stands between a requirement and its package."""
     extras = find_extras(wheels)
     # As overrides, the siblings count wherever they are required, in whichever version and from whichever address.
@@ -506,7 +506,7 @@ def install_with_uv(plan: LinkPlan, wheels: list[Wheel], options: list[str], scr
     siblings.write_text("\n".join(lines), "utf-8")
     command = [
         *("uv", "pip", "install", "--python", sys.executable, "--target", str(PACKAGES_FOLDER)),
-        *("--requirement", str(siblings), "--override", str(siblings), *options, *plan.source_options),
+        *("--requirement", str(siblings), "--override", str(siblings), *options, *spec.source_options),
     ]
     for wheel in wheels:
         if wheel.sibling.has_new_sources:
@@ -516,7 +516,7 @@ def install_with_uv(plan: LinkPlan, wheels: list[Wheel], options: list[str], scr
         if name not in extras:
             write_placeholder(name, package)
     try:
-        resolve(plan, command, constrain_packages(plan, wheels, extras), scratch)
+        resolve(spec, command, constrain_packages(spec, wheels, extras), scratch)
     finally:
         for marker in list(PACKAGES_FOLDER.glob(f"*.dist-info/{PLACEHOLDER_FILE}")):
             shutil.rmtree(marker.parent)
@@ -538,7 +538,7 @@ def write_placeholder(name: str, package: metadata.Distribution) -> None:
         (folder / file).write_text(text, "utf-8")
 
 
-def install_with_pip(plan: LinkPlan, wheels: list[Wheel], options: list[str], scratch: Path) -> None:
+def install_with_pip(spec: LinkSpec, wheels: list[Wheel], options: list[str], scratch: Path) -> None:
     """Let pip report what the environment lacks, and install that. With ``--target`` alone, it would install all."""
     extras = find_extras(wheels)
     requirements = [line for wheel in wheels for line in choose_requirements(wheel, extras[wheel.name])]
@@ -553,7 +553,7 @@ def install_with_pip(plan: LinkPlan, wheels: list[Wheel], options: list[str], sc
     if requirements:
         report = scratch / "report.json"
         command = [*PIP, "install", "--dry-run", "--report", str(report), *options, *requirements]
-        resolve(plan, command, constrain_packages(plan, wheels, extras), scratch)
+        resolve(spec, command, constrain_packages(spec, wheels, extras), scratch)
         missing = [line for line in read_pip_report(report) if read_name(line) not in extras]
     install = [*PIP, "install", "--no-user", "--no-compile", "--no-deps", "--target", str(PACKAGES_FOLDER), *options]
     run("they cannot be installed", [*install, "--", *(str(wheel.file) for wheel in wheels), *missing])
@@ -633,7 +633,7 @@ def main() -> None:
                 leave_wheel(Origin(**fields.pop("origin")), scratch=Path(scratch), **fields)
             else:
                 fields["siblings"] = [Sibling(**sibling) for sibling in fields["siblings"]]
-                link_siblings(LinkPlan(**fields), Path(scratch))
+                link_siblings(LinkSpec(**fields), Path(scratch))
         except LinkError as error:
             sys.exit(str(error))
 

@@ -16,7 +16,7 @@ from bot.toolchains.toolchain import LinkRequest, ProjectFiles, StandIn
 from bot.toolchains.unchecked import Table, as_list, as_table, get_text, parse_toml
 
 
-class SourcePlan(Struct):
+class SourceChoices(Struct):
     """What becomes of each package that the project or a sibling gives a source."""
 
     sourced: set[str] = field(default_factory=set)
@@ -33,31 +33,31 @@ class SourcePlan(Struct):
     """All sources of each sibling, by its package. The script finds out which of them the installer gets."""
 
 
-def plan_sources(request: LinkRequest, requirements: Collection[Requirement], *, uses_uv: bool) -> SourcePlan:
+def choose_sources(request: LinkRequest, requirements: Collection[Requirement], *, uses_uv: bool) -> SourceChoices:
     """Return how the link honours the sources of the project, whose ``requirements`` are given, and of its siblings."""
     known = {(item.name, item.address, item.wanted) for item in requirements if item.address}
     linked = {stand_in.pin.package for stand_in in request.stand_ins}
-    plan = SourcePlan(held=set(_read_sources(request.files)))
+    spec = SourceChoices(held=set(_read_sources(request.files)))
     for stand_in in request.stand_ins:
-        plan.named[stand_in.pin.package] = list_named_sources(stand_in, linked | {name for name, _, _ in known})
+        spec.named[stand_in.pin.package] = list_named_sources(stand_in, linked | {name for name, _, _ in known})
         declared = {name: item for name, item in _read_package_sources(stand_in).items() if name not in linked}
         usable = _list_usable_sources(request, stand_in, uses_uv=uses_uv)
         for name, sources in declared.items():
             is_known = all((name, get_text(source, "git"), _get_git_ref(source)) in known for source in sources)
             if is_known or name not in usable:
-                plan.held.add(name)
+                spec.held.add(name)
             elif uses_uv and not any(map(_is_outside_repository, sources)):
-                plan.sourced.add(name)
-                plan.siblings_to_read.add(stand_in.pin.package)
+                spec.sourced.add(name)
+                spec.siblings_to_read.add(stand_in.pin.package)
             elif not uses_uv and all(constraints := [_format_constraint(name, source) for source in sources]):
-                plan.sourced.add(name)
-                plan.constraints += constraints
+                spec.sourced.add(name)
+                spec.constraints += constraints
             else:
-                plan.held.add(name)
-        if stand_in.pin.package in plan.siblings_to_read:
-            plan.options += (option for option in _list_source_options(declared) if option not in plan.options)
-    plan.held -= plan.sourced | linked
-    return plan
+                spec.held.add(name)
+        if stand_in.pin.package in spec.siblings_to_read:
+            spec.options += (option for option in _list_source_options(declared) if option not in spec.options)
+    spec.held -= spec.sourced | linked
+    return spec
 
 
 def list_new_build_requirements(

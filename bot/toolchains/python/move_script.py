@@ -17,16 +17,16 @@ from pathlib import Path
 from zipfile import ZipFile
 
 
-def constrain_to_builds(plan_file: Path, constraints: Path) -> None:
-    """Write the constraints that hold an installer to the local builds, as a file and into the plan's manifests."""
-    plan = json.loads(plan_file.read_text("utf-8"))
+def constrain_to_builds(spec_file: Path, constraints: Path) -> None:
+    """Write the constraints that hold an installer to the local builds, as a file and into the spec's manifests."""
+    spec = json.loads(spec_file.read_text("utf-8"))
     lines = []
-    for build in plan["builds"]:
+    for build in spec["builds"]:
         wheel = copy_wheel(next(Path(build["folder"]).glob("*.whl")), constraints.parent, build["lowest_version"])
         lines.append(f"{build['package']} @ {wheel.absolute().as_uri()}")
     constraints.write_text("\n".join(lines), "utf-8")
-    for path, text in plan["manifests"].items():
-        Path(path).write_text(text.replace(plan["placeholder"], '", "'.join(lines)), "utf-8")
+    for path, text in spec["manifests"].items():
+        Path(path).write_text(text.replace(spec["placeholder"], '", "'.join(lines)), "utf-8")
 
 
 def copy_wheel(wheel: Path, folder: Path, lowest_version: str) -> Path:
@@ -58,24 +58,24 @@ def read_release(version: str) -> list[int]:
     return [int(number) for number in release.split(".") if number]
 
 
-def avoid_mirror(plan_file: Path, lock: Path) -> None:
+def avoid_mirror(spec_file: Path, lock: Path) -> None:
     """Lock again with the project's own registry, if the user's settings have put another in its place.
 
     The first attempt cannot name that registry, since that would hide a password that the settings have for it.
     """
-    plan = json.loads(plan_file.read_text("utf-8"))
+    spec = json.loads(spec_file.read_text("utf-8"))
 
     def list_replaced_registries() -> list[str]:
         registries = set(re.findall(r'registry = "(\w+://[^"]+)"', lock.read_text("utf-8")))
-        added = (address.partition("://")[2].rstrip("/") for address in registries - set(plan["registries"]))
-        has_mirror = any(address not in plan["settings"] for address in added)
-        return sorted(set(plan["registries"]) - registries) if has_mirror else []
+        added = (address.partition("://")[2].rstrip("/") for address in registries - set(spec["registries"]))
+        has_mirror = any(address not in spec["settings"] for address in added)
+        return sorted(set(spec["registries"]) - registries) if has_mirror else []
 
     replaced = list_replaced_registries()
     has_failed = False
     if len(replaced) == 1:
-        lock.write_bytes(plan["lock"].encode())
-        has_failed = subprocess.call([*plan["command"], f"--default-index={replaced[0]}"]) != 0  # noqa: S603 it is uv
+        lock.write_bytes(spec["lock"].encode())
+        has_failed = subprocess.call([*spec["command"], f"--default-index={replaced[0]}"]) != 0  # noqa: S603 it is uv
     if has_failed or list_replaced_registries():
         sys.stderr.write(
             f"Your settings of uv would write another registry into {lock}, such as your mirror. "

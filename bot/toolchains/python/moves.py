@@ -1,4 +1,4 @@
-"""Plans the parts of a move of pins that uv and pip share."""
+"""Prepares the parts of a move of pins that uv and pip share."""
 
 import json
 import re
@@ -42,7 +42,7 @@ _RESOLVER_OPTIONS = (
 )
 
 
-def plan_edits(manifests: Mapping[str, str], targets: Sequence[MoveTarget]) -> PinMove:
+def prepare_edits(manifests: Mapping[str, str], targets: Sequence[MoveTarget]) -> PinMove:
     """Return the edits that move the requirements of ``manifests``, and what stands in their way."""
     requirements = {path: list_requirements(path, text) for path, text in manifests.items()}
     refusals = {
@@ -149,13 +149,13 @@ def add_builds(
         builds.append({"package": pin.package, "folder": locate_build(pin.package), "lowest_version": lowest})
     if not builds:
         return move
-    plan = {"builds": builds, "manifests": manifests, "placeholder": BUILDS_PLACEHOLDER}
-    plan_file = f"{MOVE_FOLDER}/python-builds.json"
+    spec = {"builds": builds, "manifests": manifests, "placeholder": BUILDS_PLACEHOLDER}
+    spec_file = f"{MOVE_FOLDER}/python-builds.json"
     constraints = f"{MOVE_FOLDER}/python-builds.txt"
     # Both installers would split a path at its spaces.
     variables = dict.fromkeys(("PIP_CONSTRAINT", "UV_CONSTRAINT"), Path(tree, constraints).absolute().as_uri())
     move = replace(move, variables={**move.variables, **variables})
-    return add_script(move, python, ("constrain", plan_file, constraints), {plan_file: json.dumps(plan)})
+    return add_script(move, python, ("constrain", spec_file, constraints), {spec_file: json.dumps(spec)})
 
 
 def add_export(move: PinMove, export: Export, command: Command, preferred: str = "") -> PinMove:

@@ -23,14 +23,14 @@ from bot.toolchains.python.exports import (
 )
 from bot.toolchains.python.installable import is_installable
 from bot.toolchains.python.installations import find_tool_sources, list_installations, read_requirements
-from bot.toolchains.python.link import PythonEnvironment, plan_python_link
+from bot.toolchains.python.link import PythonEnvironment, prepare_python_link
 from bot.toolchains.python.moves import (
     UV_PYTHON,
     add_builds,
     add_export,
     list_resolver_options,
     list_upgrade_options,
-    plan_edits,
+    prepare_edits,
 )
 from bot.toolchains.python.pins import (
     find_requirement_pins,
@@ -125,11 +125,11 @@ class Pip(Toolchain):
         requirements = list_passed_requirements(files, folder)
         return find_requirement_pins(self.name, requirements, select_manifests(files, folder), library)
 
-    def plan_link(self, request: LinkRequest) -> Link:
+    def prepare_link(self, request: LinkRequest) -> Link:
         manifests = read_requirements(request.files)
         requirements = [item for items in manifests.values() for item in items]
         install_commands = [*filter(self.is_install_command, request.setup)]
-        return plan_python_link(
+        return prepare_python_link(
             request,
             _find_environment(install_commands),
             requirements=requirements,
@@ -137,12 +137,12 @@ class Pip(Toolchain):
             install_commands=install_commands,
         )
 
-    def plan_moves(self, request: MoveRequest) -> PinMove:
+    def prepare_moves(self, request: MoveRequest) -> PinMove:
         texts = {path: text for path, text in sorted(request.files.texts.items()) if is_project_manifest(path)}
         python = _find_base_python(request.setup)
         exports = list_exports(texts, "pip compile") if python == UV_PYTHON else []
         compiled = {export.path for export in exports}
-        move = plan_edits({path: text for path, text in texts.items() if path not in compiled}, request.targets)
+        move = prepare_edits({path: text for path, text in texts.items() if path not in compiled}, request.targets)
         targets = [target for target in request.targets if target.pin.package not in move.refusals]
         if move.conflict or not targets:
             return move

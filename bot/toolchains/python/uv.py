@@ -11,7 +11,7 @@ from bot.toolchains.git_addresses import is_commit_id
 from bot.toolchains.project_command import Command
 from bot.toolchains.python.checks import list_python_checks, list_test_packages, select_missing_requirements
 from bot.toolchains.python.exports import INDEX_SOURCE, changes_only_required_packages, list_required_packages
-from bot.toolchains.python.link import PythonEnvironment, plan_python_link
+from bot.toolchains.python.link import PythonEnvironment, prepare_python_link
 from bot.toolchains.python.moves import GIT_VARIABLES
 from bot.toolchains.python.pins import (
     find_released_packages,
@@ -31,7 +31,7 @@ from bot.toolchains.python.requirements import (
 from bot.toolchains.python.stated_tests import StatedTests, find_stated_tests
 from bot.toolchains.python.suite import PYTHON_SUITE
 from bot.toolchains.python.uv_lock import LockedPackage, changes_only_locked_packages, read_locked_packages
-from bot.toolchains.python.uv_moves import plan_uv_moves, select_workspace_manifests
+from bot.toolchains.python.uv_moves import prepare_uv_moves, select_workspace_manifests
 from bot.toolchains.toolchain import (
     Library,
     Link,
@@ -125,11 +125,11 @@ class Uv(Toolchain):
         requirements = list_passed_requirements(files, folder)
         return find_requirement_pins(self.name, requirements, select_manifests(files, folder), library)
 
-    def plan_link(self, request: LinkRequest) -> Link:
+    def prepare_link(self, request: LinkRequest) -> Link:
         packages = _read_lock(request.files)
         is_synced = any(map(self.is_install_command, request.setup))
         python = ("uv", "run", "--no-sync" if is_synced else "--frozen", "python")
-        return plan_python_link(
+        return prepare_python_link(
             request,
             PythonEnvironment(python, uses_uv=True, is_in_tree=is_synced),
             requirements=[*_list_locked_requirements(packages)],
@@ -137,8 +137,8 @@ class Uv(Toolchain):
             install_commands=filter(self.is_install_command, request.setup),
         )
 
-    def plan_moves(self, request: MoveRequest) -> PinMove:
-        return plan_uv_moves(request, filter(self.is_install_command, request.setup))
+    def prepare_moves(self, request: MoveRequest) -> PinMove:
+        return prepare_uv_moves(request, filter(self.is_install_command, request.setup))
 
     def list_packages(self, path: str, text: str) -> set[ResolvedPackage]:
         if posixpath.basename(path) == "uv.lock":

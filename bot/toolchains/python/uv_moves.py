@@ -1,4 +1,4 @@
-"""Plans the move of pins in a project with a ``uv.lock``."""
+"""Prepares the move of pins in a project with a ``uv.lock``."""
 
 import json
 import posixpath
@@ -15,7 +15,7 @@ from bot.toolchains.python.moves import (
     add_script,
     list_resolver_options,
     list_upgrade_options,
-    plan_edits,
+    prepare_edits,
 )
 from bot.toolchains.python.requirements import normalize_name, parse_version
 from bot.toolchains.python.uv_lock import LockedPackage, read_locked_packages
@@ -23,7 +23,7 @@ from bot.toolchains.toml_writing import format_toml
 from bot.toolchains.toolchain import MOVE_FOLDER, MoveRequest, PinMove, ProjectFiles
 from bot.toolchains.unchecked import as_list, as_table, parse_toml
 
-_MIRROR_PLAN = f"{MOVE_FOLDER}/python-registries.json"
+_MIRROR_SPEC = f"{MOVE_FOLDER}/python-registries.json"
 
 
 def select_workspace_manifests(files: ProjectFiles, packages: Iterable[LockedPackage]) -> dict[str, str]:
@@ -33,10 +33,10 @@ def select_workspace_manifests(files: ProjectFiles, packages: Iterable[LockedPac
     return {path: files.texts[path] for path in paths if path in files.texts}
 
 
-def plan_uv_moves(request: MoveRequest, install_commands: Iterable[Command]) -> PinMove:
+def prepare_uv_moves(request: MoveRequest, install_commands: Iterable[Command]) -> PinMove:
     locked = read_locked_packages(request.files.texts.get("uv.lock", ""))
     manifests = select_workspace_manifests(request.files, locked)
-    move = plan_edits(manifests, request.targets)
+    move = prepare_edits(manifests, request.targets)
     targets = [target for target in request.targets if target.pin.package not in move.refusals]
     if move.conflict or not targets:
         return move
@@ -51,13 +51,13 @@ def plan_uv_moves(request: MoveRequest, install_commands: Iterable[Command]) -> 
         lock += _constrain_kept_releases(tried, others)
     move = replace(move, commands=(*move.commands, lock))
     if registries := {item.source for item in locked if item.source_kind == "registry" and "://" in item.source}:
-        plan = {
+        spec = {
             "registries": sorted(registries),
             "settings": "".join((*manifests.values(), request.files.texts.get("uv.toml", ""))),
             "lock": move.edits.get("uv.lock", request.files.texts["uv.lock"]),
             "command": [word for word in lock if not word.startswith(("--default-index=", "--index-url=", "-i="))],
         }
-        move = add_script(move, UV_PYTHON, ("avoid-mirror", _MIRROR_PLAN, "uv.lock"), {_MIRROR_PLAN: json.dumps(plan)})
+        move = add_script(move, UV_PYTHON, ("avoid-mirror", _MIRROR_SPEC, "uv.lock"), {_MIRROR_SPEC: json.dumps(spec)})
     for export in list_exports(request.files.texts, "export"):
         move = add_export(move, export, ("uv", "export", "--frozen"))
     return move

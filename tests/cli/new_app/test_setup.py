@@ -15,21 +15,21 @@ from bot.cli.new_app import files
 from bot.cli.new_app.account import AccountKind, fetch_account_kind
 from bot.cli.new_app.exchange import RegisteredApp
 from bot.cli.new_app.first_policy import needs_first_policy, write_first_policy
-from bot.cli.new_app.manifest import PlannedApp, derive_api_url, derive_webhook_url, explain_why_public
+from bot.cli.new_app.manifest import NewApp, derive_api_url, derive_webhook_url, explain_why_public
 from bot.cli.new_app.setup import choose_merging, choose_updates, list_start_steps
 from bot.cli.new_app.site import CALLBACK_PATH, SetupSite
 from bot.config.settings import read_settings
 from bot.config.settings_file import read_settings_file
 from bot.crews.install_check import IMAGE_MARKER
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from tests.cli.living import open_live_sandbox
 
 URL = ("--url", "https://ecos.example")
 MADE = RegisteredApp(7, "ecos-geri", "geri", "https://github.com/apps/ecos-geri", "a key\n", "a secret")
 
 
-def new(api: str = "http://127.0.0.1:1/api", org: str = "") -> PlannedApp:
-    return PlannedApp(api, "http://127.0.0.1:1", "https://ecos.example/webhooks", org, "mine", False)
+def new(api: str = "http://127.0.0.1:1/api", org: str = "") -> NewApp:
+    return NewApp(api, "http://127.0.0.1:1", "https://ecos.example/webhooks", org, "mine", False)
 
 
 @pytest.mark.parametrize(
@@ -90,7 +90,7 @@ async def test_account_type_is_looked_up_on_github_and_unknown_on_failure(tmp_pa
     async with open_live_sandbox(tmp_path) as life:
         api = life.box.api_url
         kinds = [await fetch_account_kind(api, login) for login in ("Anna", "gerivdb", "no/body")]
-        life.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "GET"),))
+        life.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(502), "GET"),))
         failing = await fetch_account_kind(api, "anna")
 
     assert kinds == [AccountKind.PERSON, AccountKind.ORGANIZATION, AccountKind.HIDDEN]

@@ -128,7 +128,7 @@ async def test_server_started_on_scan_folder_gives_same_links_and_writes_as_fres
         acts.OpenIssue("otto", API, "Mine", "Part of #1\n\nDepends on #2", 20),
     )
     if fails:
-        town.world.faults = faults.FaultPlan((faults.Rule(faults.ErrorStatus(502), "GET", fails, 99),))
+        town.world.faults = faults.FaultSchedule((faults.Rule(faults.ErrorStatus(502), "GET", fails, 99),))
     told = await asyncio.to_thread(run, "scan", *targets, GH_TOKEN=token)
     assert told.code == bool(fails)
     town.world.faults = faults.NO_FAULTS
@@ -158,7 +158,7 @@ async def test_polling_after_scan_resolves_permissions_before_writing_and_skips_
     (tmp_path / "here/ecosystem.yml").write_text(POLICY.replace("web#3", "api#1"))
     assert (await asyncio.to_thread(run.scan, "octo", GH_TOKEN=RITA))["rights_unknown"]
     rule = faults.Rule(faults.ErrorStatus(502), "GET", "/repos/octo/web/collaborators", 2)
-    town.world.faults, town.world.journal[:] = faults.FaultPlan((rule,)), []
+    town.world.faults, town.world.journal[:] = faults.FaultSchedule((rule,)), []
     given = run.variables | {"ECOS_ECOSYSTEM": "ecosystem.yml", "ECOS_POLL": "yes", "ECOS_PORT": "0"}
     settings = replace(read_settings(given), user=build_user_auth("github.com", given), crews=None)
 
@@ -279,7 +279,7 @@ async def test_server_finds_links_from_closed_items_into_a_repository_that_the_s
 ) -> None:
     (tmp_path / "here/ecosystem.yml").unlink()
     unheard(town, acts.EditIssue("anna", API, 8, body="Part of web#3"), acts.Comment("anna", API, 8, "Needs web#2"))
-    town.world.faults = faults.FaultPlan((faults.Rule(faults.ErrorStatus(502), "GET", "/repos/octo/web", 99),))
+    town.world.faults = faults.FaultSchedule((faults.Rule(faults.ErrorStatus(502), "GET", "/repos/octo/web", 99),))
     told = await asyncio.to_thread(run, "init", "--owner", "octo", "--yes", GH_TOKEN=ANNA)
     assert "keeps failing for octo/web" in told.out, told
     town.world.faults = faults.NO_FAULTS

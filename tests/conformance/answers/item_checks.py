@@ -47,7 +47,7 @@ async def check_issue(recording):
     assert await recording.build_merge_client().is_item_open(1) == is_open
     assert await runner.has_issue_ended(IssueRef(ITEM.repo, issue["number"])) != is_open
     for entry in issue["labels"]:
-        task = recording.build_write_task(plan=label.Label(entry["name"]), present=True)
+        task = recording.build_write_task(write_input=label.Label(entry["name"]), present=True)
         assert (await label.write_label(task)).already
 
 
@@ -153,7 +153,7 @@ async def check_pulls(recording):
 
 
 async def check_new_issue(recording):
-    task = recording.build_write_task(plan=new_issue.NewIssue("A title"))
+    task = recording.build_write_task(write_input=new_issue.NewIssue("A title"))
     result = await new_issue.file_issue(task)
     assert result.details.get(new_issue.IssueFiled).number == recording.body["number"]
 
@@ -168,11 +168,11 @@ async def check_merge(recording):
 
 
 async def check_label_removal(recording):
-    task = recording.build_write_task(plan=label.Label("blocked"))
+    task = recording.build_write_task(write_input=label.Label("blocked"))
     assert isinstance(await label.write_label(task), WritePerformed)
 
 
 async def check_status_only(recording):
     """Check an answer whose status is all that ecos needs."""
-    result = await single_call.send_planned_call(recording.build_write_task(plan=recording.call))
+    result = await single_call.send_prepared_call(recording.build_write_task(write_input=recording.call))
     assert isinstance(result, WritePerformed)

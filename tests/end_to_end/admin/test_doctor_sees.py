@@ -10,7 +10,7 @@ import pytest
 
 from bot.basics.persistent_map import Map
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.lab.sandbox.wire import Observer
 from bot.system.clock import wall_clock
 from tests.cli.living import STORY, LiveSandbox, open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
@@ -45,7 +45,7 @@ async def get_doctor_lines(life: LiveSandbox, about: str, **more: str) -> str:
 async def test_doctor_warns_when_webhook_deliveries_cannot_be_listed(tmp_path: Path, observer: Observer | None) -> None:
     async with run_settled_bot(tmp_path, "owners: [gerivdb]", observer=observer) as life:
         down = Rule(ErrorStatus(502), "GET", "/hook/deliveries$", times=1_000)
-        life.world.faults = FaultPlan(rules=(down,))
+        life.world.faults = FaultSchedule(rules=(down,))
         code, out, _ = await ecos(life.environment, "doctor")
 
     assert "none missing" not in out
@@ -57,7 +57,7 @@ async def test_doctor_warns_when_webhook_deliveries_cannot_be_listed(tmp_path: P
 async def test_doctor_reports_a_lost_webhook_before_the_bot_notices(tmp_path: Path) -> None:
     async with run_settled_bot(tmp_path, "owners: [gerivdb]") as life:
         whole = await get_doctor_lines(life, "deliveries")
-        life.world.faults = FaultPlan(drop_next=1)
+        life.world.faults = FaultSchedule(drop_next=1)
         life.say("anna", "/ecos status")
         await wait_until(life.box.idle)
         lost = await get_doctor_lines(life, "deliveries")
@@ -70,9 +70,9 @@ async def test_doctor_reports_a_lost_webhook_before_the_bot_notices(tmp_path: Pa
 async def test_doctor_reports_an_installation_as_ok_only_while_github_lists_it(tmp_path: Path) -> None:
     async with run_settled_bot(tmp_path, "owners: [gerivdb]") as life:
         listed = await get_doctor_lines(life, "service|owner")
-        life.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "GET", "installations$", 1_000),))
+        life.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(502), "GET", "installations$", 1_000),))
         unread = await get_doctor_lines(life, "service|owner|installations")
-        life.world.faults = FaultPlan()
+        life.world.faults = FaultSchedule()
         life.world.store = replace(life.world.store, installations=Map())  # without a webhook
         gone = await get_doctor_lines(life, "service|owner")
 

@@ -9,7 +9,7 @@ import pytest
 from bot.basics.vocabulary import Visibility
 from bot.github.own.writer_mark import WRITER_MARK_PREFIX
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from tests.end_to_end.up.laptop import TOKEN
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
@@ -60,7 +60,7 @@ async def test_trial_ignores_the_persons_ecos_and_saves_a_forbidden_request(lapt
     profiles = laptop.folder / "home/.config/ecos/profiles.yml"
     profiles.parent.mkdir(parents=True)
     profiles.write_text("[not a profile")
-    laptop.box.world.faults = FaultPlan(rules=(Rule(ErrorStatus(403, message="Not yours"), path="/pulls$"),))
+    laptop.box.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(403, message="Not yours"), path="/pulls$"),))
 
     code, output = await run_trial(laptop, "--yes", ECOS_TOKEN="mine", ECOS_APP_ID="7")
 
@@ -76,12 +76,12 @@ async def test_trial_ignores_the_persons_ecos_and_saves_a_forbidden_request(lapt
 @pytest.mark.long
 async def test_trial_passes_after_a_refused_merge_and_after_itself(laptop):
     refusal = Rule(ErrorStatus(405, message="Not today"), "PUT", "/merge$", times=100)
-    laptop.box.world.faults = FaultPlan(rules=(refusal,))
+    laptop.box.world.faults = FaultSchedule(rules=(refusal,))
     _, output = await run_trial(laptop, "--yes")
     assert "failed   merge: " in output
     assert "PUT /repos/noor/core/pulls/4/merge got 405: Not today" in output
 
-    laptop.box.world.faults = FaultPlan(token_lacks=("checks=read", "actions=write"))
+    laptop.box.world.faults = FaultSchedule(token_lacks=("checks=read", "actions=write"))
     for _ in range(2):
         code, output = await run_trial(laptop, "--yes")
         assert (code, output.count("\npassed "), "Warning" in output) == (0, 12, False), output

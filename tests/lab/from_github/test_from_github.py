@@ -12,7 +12,7 @@ from bot.lab.examples.example import load_example
 from bot.lab.from_github.servers import GROUP
 from bot.lab.from_github.story import FromGitHub
 from bot.lab.runs.lab import run_lab
-from bot.lab.sandbox.faults import FaultPlan, WebhookRates
+from bot.lab.sandbox.faults import FaultSchedule, WebhookRates
 from tests.end_to_end.demo.demo_harness import parse_demo_report, run_demo
 from tests.english_words import list_english_writes
 
@@ -59,7 +59,7 @@ def test_story_ends_the_same_with_shuffled_doubled_and_late_webhooks(seed: int, 
     async def play() -> None:
         story = read_story(STORY)
         async with run_lab(tmp_path, story, GROUP) as lab:
-            lab.stage.world.faults = FaultPlan(webhooks=UNRELIABLE, seed=seed)
+            lab.stage.world.faults = FaultSchedule(webhooks=UNRELIABLE, seed=seed)
             script = FromGitHub(lab, print)
 
             report = reckon(lab.stage, story, tmp_path, await script.play())

@@ -13,7 +13,7 @@ from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption,
 from bot.basics.vocabulary import Instant, RepoName
 from bot.github.app_auth import load_private_key
 from bot.github.app_permissions import EVENTS, PERMISSIONS
-from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan
+from bot.lab.sandbox.faults import NO_FAULTS, FaultSchedule
 from bot.lab.sandbox.model.records import Permissions
 from bot.lab.sandbox.stories.seed import Identity, public_half, seed
 from bot.lab.sandbox.stories.story import Story
@@ -44,7 +44,7 @@ def _parsed(key: str) -> rsa.RSAPrivateKey:
     return load_private_key(key)
 
 
-def world_from(story: Story, observer: Observer | None, plan: FaultPlan = NO_FAULTS) -> World:
+def world_from(story: Story, observer: Observer | None, plan: FaultSchedule = NO_FAULTS) -> World:
     granted = {**PERMISSIONS, **MORE_PERMISSIONS}
     events = tuple(dict.fromkeys((*EVENTS, *MORE_EVENTS)))
     identity = Identity(APP_ID, public_key(), SECRET, granted, events)

@@ -6,7 +6,7 @@ import pytest
 
 from bot.basics.vocabulary import Duration, Instant, RepoName
 from bot.lab.sandbox import acts, faults
-from bot.lab.sandbox.faults import FaultPlan, Rates, Rule, WebhookRates
+from bot.lab.sandbox.faults import FaultSchedule, Rates, Rule, WebhookRates
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.wire import NoAnswer
@@ -21,8 +21,8 @@ COMMENTS = "/repos/gerivdb/WAZAA/issues/29/comments"
 SAY = {"body": "hello"}
 
 
-def plan(fault: faults.Fault) -> FaultPlan:
-    return FaultPlan((Rule(fault, path="comments$"),))
+def plan(fault: faults.Fault) -> FaultSchedule:
+    return FaultSchedule((Rule(fault, path="comments$"),))
 
 
 def bodies(client: Client) -> list[str]:
@@ -72,13 +72,13 @@ def test_refusals_say_when_to_come_back_and_do_nothing(world: World, client: Cli
 
 def test_a_rule_waits_and_counts(world: World, client: Client) -> None:
     me = client.signed_in()
-    world.faults = FaultPlan((Rule(faults.ErrorStatus(502), path="comments$", times=2, skip=1),))
+    world.faults = FaultSchedule((Rule(faults.ErrorStatus(502), path="comments$", times=2, skip=1),))
     assert [me.status("POST", COMMENTS, SAY) for _ in range(4)] == [201, 502, 502, 201]
 
 
 def test_stale_lists_show_a_write_later_but_never_lose_it(world: World, client: Client) -> None:
     me = client.signed_in()
-    world.faults = FaultPlan(stale_lists=Duration(3_000), seed=5)
+    world.faults = FaultSchedule(stale_lists=Duration(3_000), seed=5)
     made = me.json("POST", COMMENTS, SAY)
     seen = {len(bodies(me))}
     me.now = Instant(START + 1_500)
@@ -91,7 +91,7 @@ def test_stale_lists_show_a_write_later_but_never_lose_it(world: World, client: 
 
 
 def test_reactions_may_be_missing_altogether(world: World, client: Client) -> None:
-    world.faults = FaultPlan(reactions_missing=True)
+    world.faults = FaultSchedule(reactions_missing=True)
     path = "/repos/gerivdb/WAZAA/issues/29/reactions"
     assert client.signed_in().status("POST", path, {"content": "eyes"}) == 404
 
@@ -101,7 +101,7 @@ def test_an_older_github_knows_no_relations_and_no_pins(world: World, client: Cl
     made = me.json("POST", COMMENTS, SAY)
     other = me.json("GET", "/repos/elsewhere/Open/issues/1")["id"]
     me.json("POST", f"{issue}/dependencies/blocked_by", {"issue_id": other})
-    world.faults = FaultPlan(natives_missing=True)
+    world.faults = FaultSchedule(natives_missing=True)
     for method, path in (
         ("GET", f"{issue}/sub_issues"),
         ("POST", f"{issue}/sub_issues"),
@@ -114,16 +114,16 @@ def test_an_older_github_knows_no_relations_and_no_pins(world: World, client: Cl
     ):
         assert me.status(method, path) == 404, path
     assert me.status("GET", issue) == me.status("GET", COMMENTS) == 200
-    world.faults = FaultPlan()
+    world.faults = FaultSchedule()
     assert me.status("DELETE", f"{issue}/dependencies/blocked_by/{other}") == 200
 
 
 def test_webhooks_are_doubled_delayed_and_lost_on_demand(world: World) -> None:
-    world.faults = FaultPlan(webhooks=WebhookRates(duplicated=1.0))
+    world.faults = FaultSchedule(webhooks=WebhookRates(duplicated=1.0))
     world.act(acts.Comment("tom", WAZAA, 29, "twice"), START)
-    world.faults = FaultPlan(webhooks=WebhookRates(dropped=1.0))
+    world.faults = FaultSchedule(webhooks=WebhookRates(dropped=1.0))
     world.act(acts.Comment("tom", WAZAA, 29, "never"), START)
-    world.faults = FaultPlan(webhooks=WebhookRates(delayed=1.0, longest_delay=Duration(60_000)))
+    world.faults = FaultSchedule(webhooks=WebhookRates(delayed=1.0, longest_delay=Duration(60_000)))
     world.act(acts.Comment("tom", WAZAA, 29, "late"), START)
     sent = world.due_webhooks(Instant(START + 60_000))
     said = [json.loads(one.body)["comment"]["body"] for one in sent]
@@ -132,7 +132,7 @@ def test_webhooks_are_doubled_delayed_and_lost_on_demand(world: World) -> None:
 
 
 def test_webhooks_overtake_one_another(world: World) -> None:
-    world.faults = FaultPlan(webhooks=WebhookRates(reordered=0.5), seed=3)
+    world.faults = FaultSchedule(webhooks=WebhookRates(reordered=0.5), seed=3)
     for number in range(20):
         world.act(acts.Comment("tom", WAZAA, 29, str(number)), START)
     sent = world.due_webhooks(Instant(START + 2_000))
@@ -142,9 +142,9 @@ def test_webhooks_overtake_one_another(world: World) -> None:
 
 
 def test_a_lost_delivery_is_in_the_log_and_can_be_asked_for(world: World, client: Client) -> None:
-    world.faults = FaultPlan(webhooks=WebhookRates(dropped=1.0))
+    world.faults = FaultSchedule(webhooks=WebhookRates(dropped=1.0))
     world.act(acts.Comment("tom", WAZAA, 29, "lost"), START)
-    world.faults = FaultPlan()
+    world.faults = FaultSchedule()
     app = client.as_app()
     (lost,) = app.json("GET", "/app/hook/deliveries")
     assert (lost["status_code"], app.json("GET", "/app/hook/deliveries", status="failure")) == (0, [])
@@ -163,7 +163,7 @@ def test_the_same_seed_brings_the_same_faults() -> None:
         rates = Rates(0.1, 0.1, 0.1, 0.1, 0.1, 0.1)
         world = world_from(parse_story(SMALL, "small.yml"), None)
         me = Client(world).signed_in()
-        world.faults = FaultPlan(rates=rates, stale_lists=Duration(3_000), seed=seed)
+        world.faults = FaultSchedule(rates=rates, stale_lists=Duration(3_000), seed=seed)
         for number in range(40):
             me.send("POST", COMMENTS, {"body": str(number)})
             me.send("GET", COMMENTS)

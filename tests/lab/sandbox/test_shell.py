@@ -13,7 +13,7 @@ from structlog.testing import capture_logs
 
 from bot.basics.vocabulary import Duration, Instant, RepoName
 from bot.lab.sandbox import acts, shell
-from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, TimeoutAfter
+from bot.lab.sandbox.faults import FaultSchedule, LateWrite, Rule, TimeoutAfter
 from bot.lab.sandbox.world import World
 from tests.lab.sandbox.client import START, app_jwt
 from tests.lab.sandbox.hook_catcher import catching
@@ -141,7 +141,7 @@ async def test_an_unexpected_error_is_a_failed_delivery_and_a_shutdown_is_none(
 
 
 async def test_a_write_may_be_done_without_an_answer(world: World) -> None:
-    world.faults = FaultPlan((Rule(TimeoutAfter(), path="comments$"),))
+    world.faults = FaultSchedule((Rule(TimeoutAfter(), path="comments$"),))
     async with shell.running(world, None, None, Clock()) as sandbox, signed_in(sandbox) as client:
         sandbox.silence = 0.0
         with pytest.raises(httpx2.RemoteProtocolError):
@@ -150,7 +150,7 @@ async def test_a_write_may_be_done_without_an_answer(world: World) -> None:
 
 
 async def test_a_broken_connections_write_lands_late(world: World) -> None:
-    world.faults = FaultPlan((Rule(LateWrite(Duration(5_000)), path="comments$"),))
+    world.faults = FaultSchedule((Rule(LateWrite(Duration(5_000)), path="comments$"),))
     clock = Clock()
     async with shell.running(world, None, None, clock) as sandbox, signed_in(sandbox) as client:
         with pytest.raises(httpx2.RemoteProtocolError):

@@ -6,7 +6,7 @@ import pytest
 
 from bot.basics.vocabulary import DAY, Permission
 from bot.lab.sandbox import acts, log_storage
-from bot.lab.sandbox.faults import FaultPlan
+from bot.lab.sandbox.faults import FaultSchedule
 from bot.lab.sandbox.wire import Request
 from bot.lab.sandbox.world import World
 from tests.lab.sandbox.checks_harness import REPO, WAZAA, head
@@ -112,7 +112,7 @@ def test_running_again_and_reading_checks_take_their_permissions(world, client):
     world.act(acts.SetRole("anna", WAZAA, "rita", Permission.TRIAGE), START)
     assert person(world, "rita").status("POST", f"{run}/rerun") == 403
     assert client.signed_in(permissions={"actions": "read"}).status("POST", f"{run}/rerun") == 403
-    world.faults = FaultPlan(token_lacks=("checks=read", "actions=write"))
+    world.faults = FaultSchedule(token_lacks=("checks=read", "actions=write"))
     assert anna.status("POST", f"{run}/rerun") == 403
     (job,) = anna.json("GET", f"{run}/jobs")["jobs"]
     assert anna.status("GET", f"{REPO}/commits/{job['head_sha']}/check-runs") == 403

@@ -16,7 +16,7 @@ from bot.cluster.group.roster import MemberRoster
 from bot.cluster.raft import journal
 from bot.cluster.raft.engine import RaftEngine
 from bot.cluster.raft.journal import RaftJournal
-from bot.consensus.raft import membership_planner
+from bot.consensus.raft import membership_steps
 from bot.lab.simulation.options import Options
 from bot.log.history import Change, History
 from bot.orchestrator.sync.survey_worker import SurveyWorker
@@ -129,7 +129,7 @@ def _(patch: Patch) -> None:
 
 @mutant("a learner is promoted before it has caught up", FEW, "promotion", tune=changing)
 def _(patch: Patch) -> None:
-    patch.setattr(membership_planner, "_find_healthy_nodes", lambda leader, connected: connected | {leader.me})
+    patch.setattr(membership_steps, "_find_healthy_nodes", lambda leader, connected: connected | {leader.me})
 
 
 @mutant("a new leader steers by an old roster", MANY, "steering", tune=lagging)

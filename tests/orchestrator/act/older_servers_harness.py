@@ -1,6 +1,6 @@
 """Runs ecos against a GitHub server that lacks an endpoint."""
 
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from tests.orchestrator.sync.import_harness import build_store_with_history
 from tests.replica.harness import ReplicaHarness
 
@@ -13,6 +13,6 @@ def run_with_missing_endpoint(path: str, harness: ReplicaHarness | None = None) 
     the harness.
     """
     harness = harness or ReplicaHarness(store=build_store_with_history(4))
-    harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(404), "*", path, times=FOR_EVER),))
+    harness.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(404), "*", path, times=FOR_EVER),))
     harness.wait(10 * MINUTE)
     return harness

@@ -11,7 +11,7 @@ from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import HOUR, IssueId
 from bot.github.limits import RateLimits as Allowance
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultSchedule, Rule
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
 from bot.record.payload import Done, Failed
@@ -51,7 +51,7 @@ def waiting(pairs: int) -> Store:
 def test_backlog_does_not_delay_replies_and_every_write_is_done_or_logged_as_refused() -> None:
     pairs = 1_000  # more than GitHub allows in an hour
     lasting = Rule(ErrorStatus(410), method="POST", path=REFUSED, times=10_000)
-    harness = ReplicaHarness(plan=FaultPlan(rules=(lasting,)), store=waiting(pairs))
+    harness = ReplicaHarness(plan=FaultSchedule(rules=(lasting,)), store=waiting(pairs))
     harness.wait(MINUTE)
     assert len(harness.state.outbox) > 2 * pairs - 100
     for minutes in (0, 10, 30):

@@ -8,7 +8,7 @@ that a second reply appears without the safeguards.
 import pytest
 
 from bot.basics.vocabulary import Duration
-from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultPlan, LateWrite, Rule, TimeoutAfter
+from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultSchedule, LateWrite, Rule, TimeoutAfter
 from bot.orchestrator.act import task_builder
 from bot.state.fold import outbox
 from tests.choice import mark_long_except
@@ -23,7 +23,7 @@ TALK = "Depends on #31\n\n/ecos status"
 STALE = Duration(3_000)
 
 
-def conversation(course: SimulationSettings, plan: FaultPlan = NO_FAULTS) -> ReplicaHarness:
+def conversation(course: SimulationSettings, plan: FaultSchedule = NO_FAULTS) -> ReplicaHarness:
     """One comment with a link and a command, and all that follows from it."""
     harness = ReplicaHarness(course, plan)
     harness.run_until_idle()
@@ -31,7 +31,7 @@ def conversation(course: SimulationSettings, plan: FaultPlan = NO_FAULTS) -> Rep
     return harness
 
 
-def talked(course: SimulationSettings, plan: FaultPlan = NO_FAULTS) -> ReplicaHarness:
+def talked(course: SimulationSettings, plan: FaultSchedule = NO_FAULTS) -> ReplicaHarness:
     harness = conversation(course, plan)
     harness.run_until_idle()
     return harness
@@ -87,7 +87,7 @@ def test_crash_at_any_step_gives_same_visible_result(kept: float) -> None:
 def test_two_crashes_during_github_faults_give_same_visible_result(
     trouble: TimeoutAfter | LateWrite | ErrorStatus,
 ) -> None:
-    plan = FaultPlan(rules=(Rule(trouble, method="POST", path="comments$", times=2),), stale_lists=STALE)
+    plan = FaultSchedule(rules=(Rule(trouble, method="POST", path="comments$", times=2),), stale_lists=STALE)
     for nth in range(0, EFFECTS, 2 * EVERY):
         harness = talked(SimulationSettings(crashes=frozenset({nth, nth + 7})), plan)
         assert wanted(harness) == CALM, f"after crashes before effects {nth} and {nth + 7}"

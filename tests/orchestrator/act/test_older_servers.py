@@ -7,7 +7,7 @@ import pytest
 
 from bot.basics.vocabulary import IssueId, RepoName
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
@@ -37,7 +37,7 @@ def test_repositories_are_learned_from_webhooks_when_list_endpoint_is_missing() 
 
 def test_transient_404_on_repository_list_is_retried_quickly_without_warning() -> None:
     missing = Rule(ErrorStatus(404), "GET", "^/installation/repositories$", times=2)
-    harness = ReplicaHarness(plan=FaultPlan(rules=(missing,)))
+    harness = ReplicaHarness(plan=FaultSchedule(rules=(missing,)))
     harness.wait(MINUTE)
 
     assert len(harness.state.repositories) == len(harness.world.store.repositories)
@@ -47,7 +47,7 @@ def test_transient_404_on_repository_list_is_retried_quickly_without_warning() -
 def test_repository_list_is_fetched_within_an_hour_of_becoming_available() -> None:
     harness = run_with_missing_endpoint("^/installation/repositories$")
     assert not harness.state.repositories
-    harness.world.faults = FaultPlan()
+    harness.world.faults = FaultSchedule()
     harness.wait(HOUR)
 
     assert len(harness.state.repositories) == len(harness.world.store.repositories)
@@ -107,7 +107,7 @@ def test_installation_without_pull_request_permission_still_gets_replies_and_rol
 def test_missing_issue_comments_endpoint_disables_only_rollups() -> None:
     harness = ReplicaHarness(store=build_store_with_history(4))
     missing = Rule(ErrorStatus(404), "GET", r"/issues/\d+/comments$", times=FOR_EVER)
-    harness.world.faults = FaultPlan(rules=(missing,))
+    harness.world.faults = FaultSchedule(rules=(missing,))
     harness.comment("tom", "WAZAA#29", "Depends on #31\n\n/ecos help")
     harness.wait(10 * MINUTE)
 
@@ -148,7 +148,7 @@ def test_incomplete_import_adds_no_duplicate_log_entries_after_restart() -> None
 @pytest.mark.parametrize("times", [1, 6])
 def test_import_finishes_within_a_minute_despite_transient_404(times: int) -> None:
     missing = Rule(ErrorStatus(404), "GET", "/gerivdb/[^/]*/issues$", times=times)
-    harness = ReplicaHarness(store=build_store_with_history(4), plan=FaultPlan(rules=(missing,)))
+    harness = ReplicaHarness(store=build_store_with_history(4), plan=FaultSchedule(rules=(missing,)))
     harness.wait(MINUTE)
 
     assert not harness.state.imports
@@ -171,7 +171,7 @@ def test_endpoint_missing_for_some_repositories_warns_once_and_stays_in_report(h
 
 def test_import_completes_when_missing_endpoint_becomes_available() -> None:
     harness = run_with_missing_endpoint("/issues/comments$")
-    harness.world.faults = FaultPlan()
+    harness.world.faults = FaultSchedule()
     harness.wait(HOUR)
 
     assert not harness.state.imports

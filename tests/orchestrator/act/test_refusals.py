@@ -11,7 +11,7 @@ import pytest
 from bot.basics.vocabulary import DeliveryId, RepoName, UserId, Visibility
 from bot.github.limits import RateLimits as Allowance
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultSchedule, Rule
 from bot.lab.sandbox.journal import Requested
 from bot.record.inbound import (
     Actor,
@@ -31,7 +31,7 @@ from tests.replica.virtual import SimulationSettings
 pytestmark = pytest.mark.slow
 
 HOUR = 3_600_000
-SHUT = FaultPlan(rules=(Rule(ErrorStatus(503), method="GET", path="/WAZAA/issues/29", times=10_000),))
+SHUT = FaultSchedule(rules=(Rule(ErrorStatus(503), method="GET", path="/WAZAA/issues/29", times=10_000),))
 
 
 def failures(harness: ReplicaHarness) -> list[Failed]:
@@ -100,8 +100,8 @@ PARENT, CHILDREN = "FLUENCE#20", ("WAZAA#29", "WAZAA#31", "ECOYSTEM#236")
 WAZAA = RepoName("gerivdb", "WAZAA")
 
 
-def refuses(status: int, path: str) -> FaultPlan:
-    return FaultPlan(rules=(Rule(ErrorStatus(status), path=path, times=10_000),))
+def refuses(status: int, path: str) -> FaultSchedule:
+    return FaultSchedule(rules=(Rule(ErrorStatus(status), path=path, times=10_000),))
 
 
 def writes(harness: ReplicaHarness, path: str) -> int:
@@ -225,7 +225,7 @@ def test_refused_reply_deletion_is_not_retried_on_repository_description_edits()
     harness = later(ReplicaHarness())
     harness.comment("tom", "WAZAA#31", "/ecos link FLUENCE#20 as uses")
     later(harness)
-    harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(422), "DELETE", "/comments/", times=99),))
+    harness.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(422), "DELETE", "/comments/", times=99),))
     harness.act(acts.ChangeVisibility("anna", RepoName("gerivdb", "FLUENCE"), Visibility.PRIVATE))
     later(harness)
     for nth in range(3):

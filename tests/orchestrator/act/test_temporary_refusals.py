@@ -3,7 +3,7 @@
 import pytest
 
 from bot.basics.vocabulary import Duration
-from bot.lab.sandbox.faults import API_END, Collision, ErrorStatus, FaultPlan, Rates, Rule, TooQuick
+from bot.lab.sandbox.faults import API_END, Collision, ErrorStatus, FaultSchedule, Rates, Rule, TooQuick
 from bot.lab.sandbox.journal import Happened, Requested
 from bot.record.payload import Failed
 from tests.features.plans.native.full_issues_harness import parts, related, stated
@@ -23,7 +23,7 @@ pytestmark = pytest.mark.slow
 
 
 def test_sub_issues_of_one_parent_are_added_one_at_a_time() -> None:
-    busy = FaultPlan(parent_busy=Duration(20))
+    busy = FaultSchedule(parent_busy=Duration(20))
     harness = ReplicaHarness(plan=busy, store=stated(8, "Part of #29"))
     harness.wait(120_000)
 
@@ -32,7 +32,7 @@ def test_sub_issues_of_one_parent_are_added_one_at_a_time() -> None:
 
 
 def test_adding_sub_issue_is_retried_after_422_from_concurrent_write() -> None:
-    harness = start_idle_harness(plan=FaultPlan(rules=(Rule(Collision(), path="/sub_issues$", times=2),)))
+    harness = start_idle_harness(plan=FaultSchedule(rules=(Rule(Collision(), path="/sub_issues$", times=2),)))
     comment_and_settle(harness, CHORE, "Part of #29")
 
     assert list_native_relations(harness) == {(CHORE, PART, PLAN)}
@@ -50,7 +50,7 @@ def test_a_muted_sub_issue_does_not_delay_the_others() -> None:
 
 
 def test_reply_rejected_as_submitted_too_quickly_is_retried_after_a_minute() -> None:
-    harness = start_idle_harness(plan=FaultPlan(rules=(Rule(TooQuick(), path="/31/comments$"),)))
+    harness = start_idle_harness(plan=FaultSchedule(rules=(Rule(TooQuick(), path="/31/comments$"),)))
     comment_and_settle(harness, CHORE, "/ecos help")
 
     assert len(harness.list_reply_texts(CHORE)) == 1
@@ -63,7 +63,7 @@ def test_reply_rejected_as_submitted_too_quickly_is_retried_after_a_minute() -> 
 
 @pytest.mark.parametrize("status", [404, 422])
 def test_why_command_quotes_github_error_for_refused_sub_issue(status: int) -> None:
-    harness = start_idle_harness(plan=FaultPlan(rules=(Rule(ErrorStatus(status), path="/sub_issues$"),)))
+    harness = start_idle_harness(plan=FaultSchedule(rules=(Rule(ErrorStatus(status), path="/sub_issues$"),)))
     comment_and_settle(harness, CHORE, "Part of #29")
 
     assert f"which refused it: `{status} Server Error`" in render_why_for_terminal(harness, CHORE)
@@ -72,7 +72,7 @@ def test_why_command_quotes_github_error_for_refused_sub_issue(status: int) -> N
 
 def test_sunset_headers_dependabot_runs_and_random_422s_have_no_visible_effect() -> None:
     rates = Rates(collision=0.5, too_quick=0.5)
-    harness = start_idle_harness(plan=FaultPlan(rates=rates, sunset=API_END, dependabot=1, seed=3))
+    harness = start_idle_harness(plan=FaultSchedule(rates=rates, sunset=API_END, dependabot=1, seed=3))
     for child in (CHORE, ECO):
         comment_and_settle(harness, child, f"/ecos link {PLAN} as part-of")
     journal = harness.world.journal

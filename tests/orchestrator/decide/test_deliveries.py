@@ -9,7 +9,7 @@ import pytest
 from bot.basics.vocabulary import Duration
 from bot.config.policy import compute_policy_hash
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule, WebhookRates
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule, WebhookRates
 from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.orchestrator.inputs.decision import Decision
 from bot.orchestrator.rules import ruleset
@@ -55,14 +55,14 @@ def seen(harness: ReplicaHarness) -> object:
 def test_duplicated_delayed_and_reordered_webhooks_give_same_result(seed: int) -> None:
     rates = WebhookRates(duplicated=0.5, delayed=0.4, reordered=0.4, longest_delay=Duration(600))
 
-    troubled = story(ReplicaHarness(SimulationSettings(seed=seed), FaultPlan(webhooks=rates, seed=seed)))
+    troubled = story(ReplicaHarness(SimulationSettings(seed=seed), FaultSchedule(webhooks=rates, seed=seed)))
 
     assert seen(troubled) == seen(story(ReplicaHarness()))
 
 
 def test_redelivered_webhook_is_logged_again_but_decided_once() -> None:
     rates = WebhookRates(duplicated=1.0)
-    harness = ReplicaHarness(SimulationSettings(), FaultPlan(webhooks=rates))
+    harness = ReplicaHarness(SimulationSettings(), FaultSchedule(webhooks=rates))
     harness.run_until_idle()
     harness.comment("tom", "WAZAA#29", "/ecos help")
     harness.run_until_idle()
@@ -76,14 +76,14 @@ def test_redelivered_webhook_is_logged_again_but_decided_once() -> None:
 
 
 def test_comment_is_processed_after_github_outage_of_several_hours() -> None:
-    away = FaultPlan(rules=(Rule(ErrorStatus(503), method="GET", times=10_000),))
+    away = FaultSchedule(rules=(Rule(ErrorStatus(503), method="GET", times=10_000),))
     harness = ReplicaHarness(SimulationSettings(limits=ReplicaLimits(longest_retry=Duration(60_000))), away)
     harness.wait(60_000)
     harness.comment("tom", "WAZAA#29", "Depends on #31\n\n/ecos help")
     harness.wait(5 * HOUR)
     assert harness.list_reply_texts("WAZAA#29") == []
 
-    harness.world.faults = FaultPlan()
+    harness.world.faults = FaultSchedule()
     harness.run_until_idle()
 
     assert len(harness.list_reply_texts("WAZAA#29")) == 1
@@ -95,13 +95,13 @@ def test_event_is_parked_after_outage_limit_and_succeeds_on_manual_retry() -> No
         SimulationSettings(limits=ReplicaLimits(outage=Duration(HOUR), longest_retry=Duration(60_000)))
     )
     harness.run_until_idle()
-    harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(503), method="GET", times=10_000),))
+    harness.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(503), method="GET", times=10_000),))
     harness.comment("tom", "WAZAA#29", "Depends on #31")
     harness.wait(2 * HOUR)
     (cause,) = [cause for cause, waiting in harness.state.waiting_causes.items() if waiting.parked]
     assert "outage" in str(harness.state.waiting_causes[cause].parked)
 
-    harness.world.faults = FaultPlan()
+    harness.world.faults = FaultSchedule()
     harness.propose(Unparked(cause, UnparkChoice.RETRY, "operator"), cause)
     harness.run_until_idle()
 

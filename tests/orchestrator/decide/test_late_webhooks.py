@@ -6,7 +6,7 @@ import pytest
 
 from bot.basics.vocabulary import Index, RepoName, Visibility
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.lab.sandbox.wire import Webhook
 from bot.log.history import Change
 from tests.orchestrator.sync.missed_harness import HOUR, MINUTE, start_idle_harness
@@ -116,7 +116,7 @@ def test_late_webhook_does_not_block_other_events_while_listing_installations_fa
     late = held(harness)
     harness.act(acts.ChooseRepositories("anna", "gerivdb", (WAZAA,)))
     harness.run_until_idle()
-    harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "GET", "/app/installations$", 1000),))
+    harness.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(502), "GET", "/app/installations$", 1000),))
     for hook in late:
         harness.receive(hook)
     harness.comment("anna", "WAZAA#31", "/ecos help")

@@ -6,7 +6,7 @@ import pytest
 
 from bot.basics.vocabulary import Duration, Permission, RepoId, RepoName, UserId, Visibility
 from bot.github.port import GitHubAnswer
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rates, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rates, Rule
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.decide.decision_worker import RESPONSE_CACHE_TTL
 from bot.orchestrator.decide.writer_rights import fetch_permissions
@@ -30,11 +30,11 @@ def asked(harness: ReplicaHarness, path: str) -> list[int | None]:
     ]
 
 
-def failing(times: int) -> FaultPlan:
-    return FaultPlan(rules=(Rule(ErrorStatus(502), method="GET", path="/FLUENCE/issues/200", times=times),))
+def failing(times: int) -> FaultSchedule:
+    return FaultSchedule(rules=(Rule(ErrorStatus(502), method="GET", path="/FLUENCE/issues/200", times=times),))
 
 
-def said_while(plan: FaultPlan) -> ReplicaHarness:
+def said_while(plan: FaultSchedule) -> ReplicaHarness:
     harness = ReplicaHarness()
     harness.run_until_idle()
     harness.world.faults = plan
@@ -46,7 +46,7 @@ def said_while(plan: FaultPlan) -> ReplicaHarness:
 def test_comment_with_sixty_references_is_processed_when_one_request_in_five_fails() -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
-    harness.world.faults = FaultPlan(rates=Rates(server_error=0.2), seed=1)
+    harness.world.faults = FaultSchedule(rates=Rates(server_error=0.2), seed=1)
     named = ["#31", *(f"#{number}" for number in range(100, 160))]
     harness.comment("tom", "WAZAA#29", "\n".join(f"- Depends on {reference}" for reference in named))
     harness.run_until_idle(HOUR)

@@ -9,7 +9,7 @@ import pytest
 
 from bot.basics.vocabulary import CommentId, Instant, RepoName, Visibility
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.lab.sandbox.wire import Webhook
 from bot.orchestrator.decide.github_lookups import GitHubLookups
 from bot.record.fact import InstallationObserved
@@ -187,7 +187,7 @@ GONE = [
 
 @pytest.mark.parametrize("act", GONE, ids=["hidden", "deleted"])
 def test_delayed_reply_omits_repository_made_private_or_deleted_after_decision(act: acts.Act) -> None:
-    away = FaultPlan(rules=(Rule(ErrorStatus(502), "POST", "/issues/29/comments", times=3),))
+    away = FaultSchedule(rules=(Rule(ErrorStatus(502), "POST", "/issues/29/comments", times=3),))
     harness = ReplicaHarness(plan=away)
     harness.run_until_idle()
     harness.comment("anna", "WAZAA#29", "/ecos status partner/Shop#5\n/ecos why partner/Shop#5")

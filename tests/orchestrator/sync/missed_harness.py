@@ -1,12 +1,12 @@
 """Loses webhooks, and reads how ecos noticed them and asked for them again."""
 
-from bot.lab.sandbox.faults import FaultPlan, WebhookRates
+from bot.lab.sandbox.faults import FaultSchedule, WebhookRates
 from bot.lab.sandbox.journal import Requested
 from tests.replica.harness import ReplicaHarness
 
 MINUTE = 60_000
 HOUR = 60 * MINUTE
-LOST = FaultPlan(webhooks=WebhookRates(dropped=1.0))
+LOST = FaultSchedule(webhooks=WebhookRates(dropped=1.0))
 TALK = "Depends on #31\n\n/ecos help"
 
 
@@ -22,7 +22,7 @@ def comment_and_lose_webhook(harness: ReplicaHarness, text: str = TALK, where: s
     before = set(harness.world.store.deliveries)
     harness.world.faults = LOST
     harness.comment("tom", where, text)
-    harness.world.faults = FaultPlan()
+    harness.world.faults = FaultSchedule()
     (guid,) = set(harness.world.store.deliveries) - before
     return f"{harness.world.store.app.id}:{guid}"
 

@@ -4,7 +4,7 @@ import pytest
 
 from bot.basics.vocabulary import Visibility
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.lab.sandbox.journal import Requested
 from bot.record import codec
 from bot.record.payload import DeliveryMissed
@@ -96,7 +96,7 @@ def test_missed_visibility_change_is_processed_before_missed_commands() -> None:
 @pytest.mark.parametrize("status", [404, 502])
 def test_unavailable_webhook_payload_is_refetched_on_502_and_redelivered_on_404(status: int) -> None:
     harness = start_idle_harness()
-    harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(status), "GET", r"/deliveries/\d+$", 12),))
+    harness.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(status), "GET", r"/deliveries/\d+$", 12),))
     outage(harness, 12, 4)
     read_back(harness)
     harness.run_until_idle()

@@ -10,7 +10,7 @@ import pytest
 from bot.basics.vocabulary import DAY, CommentId, Instant, Permission, RepoName
 from bot.github import reader
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
@@ -33,8 +33,10 @@ from tests.replica.virtual import SimulationSettings
 pytestmark = pytest.mark.slow
 
 
-def came(items: int = MANY, course: SimulationSettings | None = None, plan: FaultPlan | None = None) -> ReplicaHarness:
-    harness = ReplicaHarness(course, plan or FaultPlan(), store=build_store_with_history(items))
+def came(
+    items: int = MANY, course: SimulationSettings | None = None, plan: FaultSchedule | None = None
+) -> ReplicaHarness:
+    harness = ReplicaHarness(course, plan or FaultSchedule(), store=build_store_with_history(items))
     harness.run_until_idle()
     return harness
 
@@ -102,7 +104,7 @@ def test_import_gets_each_authors_permission_from_one_collaborator_request(arriv
 @pytest.mark.long
 def test_import_fetches_each_authors_permission_once_without_collaborator_list() -> None:
     refused = Rule(ErrorStatus(404), method="GET", path="/collaborators$", times=9)
-    harness = came(120, plan=FaultPlan(rules=(refused,)))
+    harness = came(120, plan=FaultSchedule(rules=(refused,)))
 
     assert [asked(harness, f"{login}/permission") for login in ("anna", "tom", "rita")] == [1, 1, 1]
     assert len({link for link in harness.list_links() if link[1] == "depends-on"}) == 60
@@ -131,7 +133,7 @@ def test_import_gives_same_result_after_crash_at_any_step() -> None:
 
 @pytest.mark.parametrize("path", ["WAZAA/issues$", "WAZAA/issues/comments$"])
 def test_import_warns_and_retries_after_502(path: str) -> None:
-    harness = came(6, plan=FaultPlan(rules=(Rule(ErrorStatus(502), method="GET", path=path, times=3),)))
+    harness = came(6, plan=FaultSchedule(rules=(Rule(ErrorStatus(502), method="GET", path=path, times=3),)))
 
     assert not harness.state.imports
     assert len(harness.state.items) == len(harness.world.store.issues)
@@ -173,7 +175,7 @@ def test_issue_deleted_during_import_stays_deleted() -> None:
 def test_import_pauses_while_live_events_are_waiting(few: int, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("bot.orchestrator.sync.import_worker.MAX_UNDECIDED_CAUSES", few)
     slow = Rule(ErrorStatus(502), method="GET", path="tom/permission$", times=80)
-    harness = ReplicaHarness(plan=FaultPlan(rules=(slow,)), store=build_store_with_history(60))
+    harness = ReplicaHarness(plan=FaultSchedule(rules=(slow,)), store=build_store_with_history(60))
     while len(imported(harness)) < 5:
         harness.step()
     for nth in range(40, 80):
@@ -262,7 +264,9 @@ def test_check_of_blocked_pull_request_never_passes_during_import() -> None:
     world.act(acts.OpenPull("tom", WAZAA, "A change", "Blocked by #31", 50), START)
     pause = Rule(ErrorStatus(502), method="GET", path="Extension/issues$", times=3)
     harness = ReplicaHarness(
-        plan=FaultPlan(rules=(pause,)), policy=build_test_policy(checks="gate"), store=drop_webhooks_from_store(world)
+        plan=FaultSchedule(rules=(pause,)),
+        policy=build_test_policy(checks="gate"),
+        store=drop_webhooks_from_store(world),
     )
     branch, seen = harness.world.store.issues[harness.get_item_id("WAZAA#50")].branch, set()
     assert branch is not None
@@ -293,7 +297,7 @@ def test_import_finds_comment_that_shifted_to_previous_page_during_long_pause() 
     world, texts = World(build_seeded_store()), ["Hello"] * 100 + ["Depends on #30"]
     said = [world.act(acts.Comment("anna", WAZAA, 31, text), START) for text in texts]
     away = Rule(ErrorStatus(502), method="GET", path="WAZAA/issues/comments$", skip=1, times=8)
-    harness = ReplicaHarness(plan=FaultPlan(rules=(away,)), store=drop_webhooks_from_store(world))
+    harness = ReplicaHarness(plan=FaultSchedule(rules=(away,)), store=drop_webhooks_from_store(world))
     harness.wait(30_000)
     harness.act(acts.DeleteComment("anna", CommentId(said[0].id)))
     harness.run_until_idle()
@@ -379,7 +383,7 @@ def test_import_resumes_from_next_page_after_crash() -> None:
 def test_stalled_import_does_not_block_rollup_update() -> None:
     unlisted = Rule(ErrorStatus(404), method="GET", path="/collaborators$", times=9)
     rule = Rule(ErrorStatus(502), method="GET", path="rita/permission$", times=30)
-    harness = ReplicaHarness(plan=FaultPlan(rules=(unlisted, rule)), store=build_store_with_history(12))
+    harness = ReplicaHarness(plan=FaultSchedule(rules=(unlisted, rule)), store=build_store_with_history(12))
     harness.wait(5_000)
     harness.comment("anna", "WAZAA#29", "Uses #31")
     harness.wait(120_000)
@@ -393,7 +397,7 @@ def test_stalled_private_import_does_not_delay_public_rollup() -> None:
     world = World(build_seeded_store())
     world.act(acts.OpenIssue("anna", RepoName("gerivdb", "Vault"), "Secret", "See #99"), START)
     stalled = Rule(ErrorStatus(502), method="GET", path="Vault/issues/99$", times=30)
-    harness = ReplicaHarness(plan=FaultPlan(rules=(stalled,)), store=drop_webhooks_from_store(world))
+    harness = ReplicaHarness(plan=FaultSchedule(rules=(stalled,)), store=drop_webhooks_from_store(world))
     harness.wait(10_000)
     harness.comment("anna", "WAZAA#29", "Uses #31")
     harness.wait(10_000)
@@ -493,7 +497,7 @@ def received(harness: ReplicaHarness) -> list[Received]:
 def test_new_import_does_not_wait_for_the_retry_of_one_that_keeps_failing() -> None:
     failing = RepoName("gerivdb", "FLUENCE")
     rule = Rule(ErrorStatus(502), method="GET", path="/FLUENCE/issues$", times=1_000)
-    harness = ReplicaHarness(plan=FaultPlan(rules=(rule,)), store=build_store_with_history(2))
+    harness = ReplicaHarness(plan=FaultSchedule(rules=(rule,)), store=build_store_with_history(2))
     harness.act(acts.ChooseRepositories("anna", "gerivdb", (failing,)))
     while asked(harness, "/FLUENCE/issues") < 9:
         harness.step()

@@ -4,7 +4,7 @@ import pytest
 
 from bot.basics.vocabulary import RepoName
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultSchedule, Rule
 from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.payload import Received
@@ -24,7 +24,7 @@ def test_terminal_command_is_answered_before_any_installation_is_known() -> None
 
 
 def test_replies_are_held_back_until_bot_account_can_be_fetched() -> None:
-    hidden = FaultPlan(rules=(Rule(ErrorStatus(404), "GET", "/users/", times=10_000),))
+    hidden = FaultSchedule(rules=(Rule(ErrorStatus(404), "GET", "/users/", times=10_000),))
     harness = ReplicaHarness(plan=hidden)
     harness.comment("tom", "WAZAA#29", "/ecos help")
     harness.wait(60_000)

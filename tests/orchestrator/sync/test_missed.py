@@ -6,7 +6,7 @@ import pytest
 
 from bot.basics.vocabulary import AttemptId, DeliveryId, Duration, Instant
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.wire import Webhook
 from bot.lab.sandbox.world import World
@@ -104,7 +104,7 @@ def test_lost_ping_webhook_is_not_counted_as_missed() -> None:
     harness = start_idle_harness()
     harness.world.faults = LOST
     harness.world.ping(harness.now)
-    harness.world.faults = FaultPlan()
+    harness.world.faults = FaultSchedule()
     harness.wait(HOUR)
 
     assert (list_missed_delivery_keys(harness), count_redelivery_requests(harness)) == ([], 0)
@@ -224,7 +224,7 @@ def test_unrecoverable_webhook_gets_limited_retries_per_restart_and_is_then_give
     harness = start_idle_harness()
     cause = refuse(harness, 400)
     monkeypatch.setattr(ReplicaHarness, "receive", refuses)
-    harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(404), "GET", r"/deliveries/\d+$", 99),))
+    harness.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(404), "GET", r"/deliveries/\d+$", 99),))
     harness.wait(HOUR)
     assert (count_redelivery_requests(harness), len(list_missed_delivery_keys(harness))) == (MAX_REDELIVERY_REQUESTS, 1)
     assert harness.state.missed_deliveries
@@ -295,7 +295,7 @@ def test_delivery_check_watermark_is_logged_and_reused_after_restart() -> None:
 
 
 def test_missing_deliveries_endpoint_warns_once_and_is_not_polled_again() -> None:
-    plan = FaultPlan(rules=(Rule(ErrorStatus(404), method="GET", path="/app/hook", times=99),))
+    plan = FaultSchedule(rules=(Rule(ErrorStatus(404), method="GET", path="/app/hook", times=99),))
     harness = ReplicaHarness(plan=plan)
     harness.wait(HOUR)
 
@@ -306,7 +306,7 @@ def test_missing_deliveries_endpoint_warns_once_and_is_not_polled_again() -> Non
 def test_lost_webhook_is_recovered_despite_502s_from_deliveries_api() -> None:
     harness = start_idle_harness()
     comment_and_lose_webhook(harness)
-    harness.world.faults = FaultPlan(
+    harness.world.faults = FaultSchedule(
         rules=(
             Rule(ErrorStatus(502), method="GET", path="/app/hook", times=3),
             Rule(ErrorStatus(502), method="POST", path="/attempts"),
@@ -329,9 +329,9 @@ def test_lookback_for_lost_webhooks_matches_retention_of_github_host(
     harness = start_idle_harness()
     comment_and_lose_webhook(harness)
     away = Rule(ErrorStatus(502), "GET", "/hook/deliveries$", times=10**6)
-    harness.world.faults = FaultPlan(rules=(away,))
+    harness.world.faults = FaultSchedule(rules=(away,))
     harness.wait(5 * DAY)
-    harness.world.faults = FaultPlan()
+    harness.world.faults = FaultSchedule()
     harness.wait(HOUR)
 
     assert len(list_missed_delivery_keys(harness)) == fetched

@@ -8,7 +8,7 @@ import pytest
 
 from bot.basics.vocabulary import CommentId, IssueId, ItemState
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, WebhookRates, within
+from bot.lab.sandbox.faults import NO_FAULTS, FaultSchedule, WebhookRates, within
 from bot.lab.sandbox.model.refusal import Refusal
 from tests.orchestrator.sync.outages_harness import TimePasser, make_offline_wait
 from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
@@ -87,7 +87,7 @@ def told(seed: int, length: int, days: int = 0, rates: WebhookRates | None = Non
     """What is left of a story of ``length`` days if ecos is down for so many days of it and webhooks get lost."""
     harness = ReplicaHarness(policy=build_test_policy(checks="gate"))
     harness.run_until_idle()
-    harness.world.faults = FaultPlan(seed=seed, webhooks=rates) if rates else NO_FAULTS
+    harness.world.faults = FaultSchedule(seed=seed, webhooks=rates) if rates else NO_FAULTS
     story = Story(harness, seed)
     story.go_on(10, harness.wait)
     story.go_on(days * DAY // PAUSE, make_offline_wait(harness))

@@ -8,7 +8,7 @@ from bot.basics.vocabulary import InstallationId, Instant, RepoName
 from bot.github.port import Call
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.wire import Webhook
 from bot.record.fact import InstallationObserved
@@ -201,7 +201,7 @@ def test_suspension_time_does_not_count_toward_outage_limit(waits: str) -> None:
     lose_webhooks(harness)
     harness.wait(3 * DAY)
     assert suspended(harness) == {"partner"}
-    harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(503), "*", "Shop", times=2),))
+    harness.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(503), "*", "Shop", times=2),))
     unsuspend(harness)
     harness.run_until_idle()
 

@@ -8,7 +8,7 @@ from bot.basics.errors import Misconfigured, Outage
 from bot.runner.agents.accepted_tests import add_accepted_commands
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import load_accepted_tests, locate_accepted_tests, locate_unproven_commands
-from bot.runner.profiles.renames import follow_renames, follow_renames_of_bot, plan_renames
+from bot.runner.profiles.renames import choose_new_names, follow_renames, follow_renames_of_bot
 from bot.runner_api.repository_names import RepositoryNames
 from bot.toolchains.project_command import ProjectCommand
 
@@ -37,7 +37,7 @@ def environment(tmp_path):
     ],
 )
 def test_entry_goes_to_the_current_name_of_its_repository_and_to_no_other(ids, current, renames):
-    assert plan_renames(ids, RepositoryNames(current, {})) == renames
+    assert choose_new_names(ids, RepositoryNames(current, {})) == renames
 
 
 def test_commands_and_marks_leave_a_name_that_a_new_repository_has_taken(environment):

@@ -11,7 +11,7 @@ from bot.runner.testing.earlier_tests.work_check import _excuse_weakened_tests
 from bot.runner.testing.results import SuiteRun
 from bot.runner.testing.second_try import combine_tries
 from bot.toolchains.earlier_suite.lost_tests import WrittenTest
-from bot.toolchains.earlier_suite.plan import FileRole
+from bot.toolchains.earlier_suite.selection import FileRole
 from bot.toolchains.suites.conventions import RunCounts, RunReport
 from tests.runner.testing.harness import CHANGED_TEST, build_command_run
 

@@ -3,7 +3,7 @@
 import pytest
 
 from bot.runner.agents.fence.disk import trace_path
-from bot.runner.agents.fence.mounts import FenceRequest, find_paths_to_list, plan_fence
+from bot.runner.agents.fence.mounts import FenceRequest, build_fence, find_paths_to_list
 from tests.runner.fence.described_disk import HOME, DescribedDisk, expand
 
 UV = "~/.local/share/uv"
@@ -211,7 +211,7 @@ def plan(search_path, lines, **fields):
     disk = DescribedDisk((*SECRETS, "/usr/bin/env*", *(line.lstrip("+-") for line in lines)))
     paths = {name: tuple(map(expand, value)) for name, value in fields.items() if isinstance(value, tuple)}
     request = FenceRequest(**{"home": HOME, "search_path": tuple(expand(search_path).split(":")), **fields, **paths})
-    return plan_fence(request, disk), request, disk
+    return build_fence(request, disk), request, disk
 
 
 def check_view(search_path, *lines, **fields):

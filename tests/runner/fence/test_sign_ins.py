@@ -8,7 +8,7 @@ from contextlib import closing
 import pytest
 
 from bot.runner.agents.fence.disk import LocalDisk
-from bot.runner.agents.fence.mounts import FenceRequest, plan_fence
+from bot.runner.agents.fence.mounts import FenceRequest, build_fence
 from bot.runner.agents.profiles import load_profile
 from bot.runner.agents.sign_ins import AgentHome, explain_hidden_sign_in
 from tests.runner.git.origin import write_files
@@ -27,7 +27,7 @@ CLAUDE_KEY = {".claude.json": '{"primaryApiKey": "key"}'}
 def explain(home, program, variables=(), listed=(), *, has_gateway=False):
     paths = (*load_profile(program, None, {}).agent_paths.read, *listed)
     request = FenceRequest(str(home), agent_read=tuple(path.replace("~", str(home)) for path in paths))
-    agent_home = AgentHome(request, plan_fence(request, LocalDisk()), dict.fromkeys(variables, "key"), has_gateway)
+    agent_home = AgentHome(request, build_fence(request, LocalDisk()), dict.fromkeys(variables, "key"), has_gateway)
     return explain_hidden_sign_in(program, agent_home)
 
 

@@ -58,7 +58,7 @@ async def test_check_fails_if_a_link_with_only_the_sources_of_the_pins_does(
     tester, repository, monkeypatch, *, may_lose_sources, outcome, failure
 ):
     set_up = AsyncMock(side_effect=[outcome])
-    monkeypatch.setattr(source_check, "plan_link", lambda *_: Link(may_lose_sources=may_lose_sources))
+    monkeypatch.setattr(source_check, "prepare_link", lambda *_: Link(may_lose_sources=may_lose_sources))
     monkeypatch.setattr(source_check, "run_set_up", set_up)
     monkeypatch.setattr(CommitTester, "check_out", lambda *_: nullcontext((None, None)))
     pinned = [SimpleNamespace(sibling=repository.siblings[0])]

@@ -2,7 +2,7 @@
 
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.testing.results import CommandRun, SuiteRun
-from bot.toolchains.earlier_suite.plan import EarlierSuite
+from bot.toolchains.earlier_suite.selection import EarlierSuite
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.suites.conventions import RunCounts, RunReport
 

@@ -14,7 +14,7 @@ from bot.github.port import Call
 from bot.github.writes.assignee import settle_assignee, write_assignee
 from bot.github.writes.label import Label, is_own_label_present, settle_label, write_label
 from bot.github.writes.own_comments import build_thread_path
-from bot.github.writes.single_call import skip_if_no_call_planned
+from bot.github.writes.single_call import skip_if_no_call
 from bot.github.writes.task import WriteTask
 from bot.orchestrator.act.issue_state import define_state_write
 from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
@@ -116,7 +116,7 @@ def _attach_claim_label(task: WriteTask, action: RefreshItemAspect, audience: Au
     claim = CLAIMS.of(state).get(item)
     needs_label = bool(claim and claim.holder.agent) and not is_claimed_by_runner(item, state)
     present = needs_label and adoption.is_adopted(item.repo, state)
-    return replace(task, plan=Label(CLAIMED_LABEL_NAME), present=present)
+    return replace(task, write_input=Label(CLAIMED_LABEL_NAME), present=present)
 
 
 def _attach_assignment_call(task: WriteTask, action: Assign, audience: Audience) -> WriteTask:
@@ -137,7 +137,7 @@ def _attach_assignment_call(task: WriteTask, action: Assign, audience: Audience)
         return task
     path = f"{build_thread_path(task)}/assignees"
     body = {"assignees": [action.login]}
-    return replace(task, plan=Call(task.installation, "POST" if is_holder else "DELETE", path, body=body))
+    return replace(task, write_input=Call(task.installation, "POST" if is_holder else "DELETE", path, body=body))
 
 
 def _is_still_done(action: Close, audience: Audience) -> bool:
@@ -180,7 +180,7 @@ WRITE_KINDS = (
         settle=settle_assignee,
         describe=lambda action, log: f"update whether {action.login} has {log.format_item(action.item)}",
         render=_attach_assignment_call,
-        skip_if_unneeded=lambda task, _: skip_if_no_call_planned(task),
+        skip_if_unneeded=lambda task, _: skip_if_no_call(task),
     ),
     replace(
         define_state_write(Close, _is_still_done, lambda action, log: f"close {log.format_item(action.item)}"),

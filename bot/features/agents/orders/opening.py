@@ -49,7 +49,7 @@ def _attach_title_and_body(task: WriteTask, action: OpenRound, audience: Audienc
     name = str(audience.render_short_name(plan)) if audience.can_see_item(plan) else ""
     body = TEXTS[audience.language].master_issue(name=name, login=order.by.login, period=order.period.value)
     title = f"{entries[0].title} ({format_day(order.report.at)})"
-    return replace(task, plan=NewIssue(title), text=append_marker(str(body), build_round_mark(plan, order)))
+    return replace(task, write_input=NewIssue(title), text=append_marker(str(body), build_round_mark(plan, order)))
 
 
 def _record_master_issue(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:

@@ -43,11 +43,11 @@ class RoundStarter(FeatureWorker):
         context.watch_state(lambda _: context.active_since, changed)
         context.watch_state(lambda state: context.is_upgrading or is_standing_back(state), changed)
         while True:
-            planned = [(order.due, plan) for plan, order in _list_settled_orders(context) if order.new_round is None]
-            if not planned or context.is_upgrading or is_standing_back(context.state):
+            scheduled = [(order.due, plan) for plan, order in _list_settled_orders(context) if order.new_round is None]
+            if not scheduled or context.is_upgrading or is_standing_back(context.state):
                 await changed.wait()
                 continue
-            due, plan = min(planned)
+            due, plan = min(scheduled)
             start = Instant(max(due, context.active_since + STARTUP_DELAY_MS))
             if start > context.now:
                 await changed.wait(start)

@@ -86,8 +86,8 @@ def _list_state_keys(inbound: Inbound, state: State) -> Iterator[str]:
 
 def _attach_title_and_body(task: WriteTask, action: FilePlan, audience: Audience) -> WriteTask:
     title = audience.words(action.title)
-    plan = None if title is None else NewIssue(title)
-    return replace(task, plan=plan, text=audience.words(action.body))
+    new_issue = None if title is None else NewIssue(title)
+    return replace(task, write_input=new_issue, text=audience.words(action.body))
 
 
 async def _open_issue(task: WriteTask) -> WriteResult:

@@ -55,7 +55,7 @@ def _render_task(task: WriteTask, action: PostRemark, audience: Audience) -> Wri
     if action.is_reply:
         text = TEXTS[audience.language].reply(agent=action.login, issue="", lines=words.splitlines())
     is_wanted = words and audience.get_mute_end(action.item) is None
-    return replace(task, text=str(text) if is_wanted else None, plan=commented)
+    return replace(task, text=str(text) if is_wanted else None, write_input=commented)
 
 
 def _skip_without_text(task: WriteTask, state: State) -> WritePerformed | None:

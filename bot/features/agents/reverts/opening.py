@@ -55,7 +55,7 @@ def _attach_title_and_body(task: WriteTask, action: OpenRevert, audience: Audien
     title = say.master_title(title=Markdown(quoted_title), restores=restores)
     # The name is written as code. A link would make the reverted work a part of this plan.
     body = say.master_body(name=name, login=revert.by.login, restores=restores)
-    return replace(task, plan=NewIssue(str(title)), text=str(body).strip())
+    return replace(task, write_input=NewIssue(str(title)), text=str(body).strip())
 
 
 def _record_master_issue(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:

@@ -14,7 +14,7 @@ from bot.features.plans.drafts.inbounds import CrewReported
 from bot.github.port import Call
 from bot.github.writes.new_issue import CLOSE_AS_NOT_PLANNED
 from bot.github.writes.own_comments import build_thread_path
-from bot.github.writes.single_call import send_planned_call, skip_if_no_call_planned
+from bot.github.writes.single_call import send_prepared_call, skip_if_no_call
 from bot.github.writes.task import WriteTask
 from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -76,7 +76,7 @@ def _prepare_closing(task: WriteTask, action: CloseEmptyPlan, audience: Audience
     if not is_unused_copy(action.item, audience):
         return task
     call = Call(task.installation, "PATCH", build_thread_path(task), body=CLOSE_AS_NOT_PLANNED)
-    return replace(task, plan=call)
+    return replace(task, write_input=call)
 
 
 WRITE = WriteKind(
@@ -84,8 +84,8 @@ WRITE = WriteKind(
     target=make_item_target("replies"),  # after the reasons
     priority=WritePriority.ONCE,
     late_write_harm=LateWriteHarm.NONE,
-    perform=send_planned_call,
+    perform=send_prepared_call,
     describe=lambda action, log: f"close {log.format_item(action.item)}, in which no work was found",
     render=_prepare_closing,
-    skip_if_unneeded=lambda task, state: skip_if_no_call_planned(task),
+    skip_if_unneeded=lambda task, state: skip_if_no_call(task),
 )

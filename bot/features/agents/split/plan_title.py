@@ -15,7 +15,7 @@ from bot.github.port import Call
 from bot.github.writes.classify import CallSuccess, postpone_or_give_up
 from bot.github.writes.issue_body import fetch_issue_title
 from bot.github.writes.own_comments import build_thread_path
-from bot.github.writes.single_call import send_planned_call, skip_if_no_call_planned
+from bot.github.writes.single_call import send_prepared_call, skip_if_no_call
 from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
 from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.say.audience import Audience
@@ -65,12 +65,12 @@ def find_replaced_title(proposal: str, plan: IssueId, audience: Audience) -> Tex
 def _attach_titles(task: WriteTask, action: RenamePlan, audience: Audience) -> WriteTask:
     old = audience.words(action.over)
     new = parse_plan_title(audience.words(action.proposal) or "")
-    return replace(task, plan=TitleChange(old=old, new=new)) if old and new else task
+    return replace(task, write_input=TitleChange(old=old, new=new)) if old and new else task
 
 
 async def _rename_plan(task: WriteTask) -> WriteResult:
     """Write the new title, unless GitHub has another than the old one. The state may not show that yet."""
-    change = task.plan
+    change = task.write_input
     assert isinstance(change, TitleChange)
     current = await fetch_issue_title(task)
     if not isinstance(current, CallSuccess):
@@ -78,7 +78,7 @@ async def _rename_plan(task: WriteTask) -> WriteResult:
     if current.body != change.old:
         return WritePerformed(current.status, as_of=task.as_of, already=True)
     call = Call(task.installation, "PATCH", build_thread_path(task), body={"title": change.new})
-    return await send_planned_call(replace(task, plan=call))
+    return await send_prepared_call(replace(task, write_input=call))
 
 
 WRITE = WriteKind(
@@ -89,5 +89,5 @@ WRITE = WriteKind(
     perform=_rename_plan,
     describe=lambda action, log: f"give {log.format_item(action.item)} the title of its proposal",
     render=_attach_titles,
-    skip_if_unneeded=lambda task, state: skip_if_no_call_planned(task),
+    skip_if_unneeded=lambda task, state: skip_if_no_call(task),
 )

@@ -39,7 +39,7 @@ from bot.github.writes.classify import CallSuccess, fetch_pages_and_classify, po
 from bot.github.writes.marker import append_marker, find_marker, is_kept_comment_marker, is_same_body
 from bot.github.writes.new_issue import CLOSE_AS_NOT_PLANNED, IssueFiled, NewIssue, close_duplicate_issues, file_issue
 from bot.github.writes.own_comments import build_repository_path, build_thread_path
-from bot.github.writes.single_call import skip_if_no_call_planned
+from bot.github.writes.single_call import skip_if_no_call
 from bot.github.writes.task import GivenUp, WritePerformed, WritePostponed, WriteResult, WriteTask
 from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.say.audience import Audience
@@ -199,7 +199,7 @@ def _attach_issue_content(task: WriteTask, action: FilePart | ClosePart, audienc
         task,
         repo=repository.snapshot.name,
         installation=repository.installation,
-        plan=NewIssue(issue.title, labels),
+        write_input=NewIssue(issue.title, labels),
         text=f"{body}\n\n---\n{footer}".lstrip(),
     )
 
@@ -218,17 +218,17 @@ def _prepare_filing(task: WriteTask, action: FilePart, audience: Audience) -> Wr
     if None in earlier_issues or (part.is_in_batch and find_reason_to_leave_out(part.repo, audience.state)):
         return task
     prepared = _attach_issue_content(task, action, audience)
-    if not isinstance(prepared.plan, NewIssue):
+    if not isinstance(prepared.write_input, NewIssue):
         return prepared
     line_digests = _digest_lines_of_issue(action, audience)
     blockers = (*filter(None, earlier_issues), *part.waits_for)
     details = "" if part.hides_plan else render_hidden_details(line_digests, blockers)
-    is_same_issue = partial(_is_same_issue, action, prepared.plan.title, line_digests, audience.state)
+    is_same_issue = partial(_is_same_issue, action, prepared.write_input.title, line_digests, audience.state)
     since = audience.state.items[action.item].created_at
-    plan = NewPart(prepared.plan.title, prepared.plan.labels, is_same_issue, since)
+    write_input = NewPart(prepared.write_input.title, prepared.write_input.labels, is_same_issue, since)
     if part.is_in_batch:
-        plan = replace(plan, probe=Call(task.installation, "GET", build_thread_path(task)))
-    return replace(prepared, plan=plan, text=f"{prepared.text}{details}")
+        write_input = replace(write_input, probe=Call(task.installation, "GET", build_thread_path(task)))
+    return replace(prepared, write_input=write_input, text=f"{prepared.text}{details}")
 
 
 def _digest_lines_of_issue(action: FilePart, audience: Audience) -> frozenset[str]:
@@ -265,7 +265,7 @@ def _is_same_issue(
 async def _file_or_leave_out(task: WriteTask) -> WriteResult:
     """Create the issue. In a batch, give up a repository that keeps failing, since all later issues wait for it."""
     result = await _file_unless_present(task)
-    probe = task.plan.probe if isinstance(task.plan, NewPart) else None
+    probe = task.write_input.probe if isinstance(task.write_input, NewPart) else None
     if not isinstance(result, WritePostponed) or probe is None or task.tries.failure_count < MAX_RETRIES_IN_BATCH:
         return result
     if _SERVER_ERROR.search(result.reason) and isinstance(await send_and_classify(task, probe), CallSuccess):
@@ -275,16 +275,16 @@ async def _file_or_leave_out(task: WriteTask) -> WriteResult:
 
 async def _file_unless_present(task: WriteTask) -> WriteResult:
     """Create the issue, unless GitHub already has it from a split that the ledger lacks."""
-    plan = task.plan
-    if not isinstance(plan, NewPart) or task.tries.uncertain:
+    write_input = task.write_input
+    if not isinstance(write_input, NewPart) or task.tries.uncertain:
         return await file_issue(task)
 
     def list_duplicate_numbers(body: Any) -> list[int]:
         issues = parse_shape(body, list[IssueWithLabels], "issues")
         own_issues = (issue for issue in issues if to_actor(issue.user).id == task.me)
-        return [issue.number for issue in own_issues if plan.repeats(issue)]
+        return [issue.number for issue in own_issues if write_input.repeats(issue)]
 
-    call = listing.add_since_filter(listing.build_items_call(task.installation, task.repo), plan.since)
+    call = listing.add_since_filter(listing.build_items_call(task.installation, task.repo), write_input.since)
     duplicates = await fetch_pages_and_classify(task, call, list_duplicate_numbers)
     if not isinstance(duplicates, CallSuccess):
         return postpone_or_give_up(task, duplicates)
@@ -299,13 +299,13 @@ def _prepare_closing(task: WriteTask, action: ClosePart, audience: Audience) -> 
     split = _find_split(action, audience.state)
     part = split.get_part(action.key) if split else None
     prepared = _attach_issue_content(task, action, audience)
-    if split is None or part is None or part.item is None or not isinstance(prepared.plan, NewIssue):
+    if split is None or part is None or part.item is None or not isinstance(prepared.write_input, NewIssue):
         return task
     if part.item.repo != part.repo or _is_in_use(part.item, split, audience):
         return task
     blocked_label = get_blocked_label(audience.state, part.repo) or ""
-    labels = frozenset(label.casefold() for label in (*prepared.plan.labels, blocked_label))
-    return replace(prepared, plan=IssueAsFiled(part.item.number, prepared.plan.title, labels))
+    labels = frozenset(label.casefold() for label in (*prepared.write_input.labels, blocked_label))
+    return replace(prepared, write_input=IssueAsFiled(part.item.number, prepared.write_input.title, labels))
 
 
 def _is_in_use(item: IssueId, split: Split, audience: Audience) -> bool:
@@ -330,8 +330,8 @@ async def _close_unless_touched(task: WriteTask) -> WriteResult:
 
     The issue is read from GitHub first, since ecos may not have heard of the latest edit or comment.
     """
-    assert isinstance(task.plan, IssueAsFiled)
-    path = f"{build_repository_path(task)}/issues/{task.plan.number}"
+    assert isinstance(task.write_input, IssueAsFiled)
+    path = f"{build_repository_path(task)}/issues/{task.write_input.number}"
     call = Call(task.installation, "GET", path)
     response = await send_and_classify(task, call, lambda body: parse_shape(body, _IssueWithMilestone, "an issue"))
     if not isinstance(response, CallSuccess):
@@ -344,9 +344,11 @@ async def _close_unless_touched(task: WriteTask) -> WriteResult:
     body = strip_hidden_details(strip_sections(issue.body))
     body = seal.strip_seal() if (seal := find_seal(body)) else body
     written = append_marker(task.text or "", find_marker(body) or "")
-    has_other_labels = any(label.casefold() not in task.plan.labels for label in extract_label_names(issue.labels))
+    has_other_labels = any(
+        label.casefold() not in task.write_input.labels for label in extract_label_names(issue.labels)
+    )
     triaged = has_other_labels or issue.assignees or issue.milestone or issue.state_reason == "reopened"
-    if triaged or issue.title != task.plan.title or not is_same_body(body, written):
+    if triaged or issue.title != task.write_input.title or not is_same_body(body, written):
         return WritePerformed(response.status, already=True)
     activity = await fetch_pages_and_classify(
         task, Call(task.installation, "GET", f"{path}/comments"), _parse_activity_comments
@@ -413,6 +415,6 @@ WRITES = (
         perform=_close_unless_touched,
         describe=lambda action, log: f"close {action.key} of draft {action.draft}, unless somebody has touched it",
         render=_prepare_closing,
-        skip_if_unneeded=lambda task, state: skip_if_no_call_planned(task),
+        skip_if_unneeded=lambda task, state: skip_if_no_call(task),
     ),
 )

@@ -15,7 +15,7 @@ from bot.commands.catalogue import get_command_spec
 from bot.commands.command import Command, CommandMistake
 from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.features.oversight.awareness.digest import compute_next_digest_time
-from bot.features.oversight.awareness.facts import DigestPlanned, RuleSilenced
+from bot.features.oversight.awareness.facts import DigestScheduled, RuleSilenced
 from bot.features.oversight.awareness.signal import SILENCED_RULES, AwarenessRuleId
 from bot.features.oversight.awareness.texts import DigestConfirmed, SilenceConfirmed, SilencesShown
 from bot.orchestrator.inputs.command_answer import (
@@ -176,8 +176,8 @@ def _handle_digest(command: Digest, speaker: Speaker, situation: Situation) -> C
     if isinstance(target := _resolve_target(command, speaker, situation), MistakeNoted):
         return CommandAnswer(target)
     due = None if command.stop else compute_next_digest_time(situation.now)
-    planned = DigestPlanned(target, due, is_for_changed_plans=not command.stop)
-    return CommandAnswer(DigestConfirmed(target, due), (planned,))
+    scheduled = DigestScheduled(target, due, is_for_changed_plans=not command.stop)
+    return CommandAnswer(DigestConfirmed(target, due), (scheduled,))
 
 
 def _find_other_repository(

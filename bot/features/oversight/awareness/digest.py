@@ -8,7 +8,7 @@ from functools import partial
 from bot.basics.record import replace
 from bot.basics.vocabulary import DAY, HOUR, Instant, IssueId, ItemState
 from bot.features.oversight.awareness.concerns import WEEK
-from bot.features.oversight.awareness.facts import DIGESTS_FOR_CHANGED_PLANS, DigestDue, DigestPlanned
+from bot.features.oversight.awareness.facts import DIGESTS_FOR_CHANGED_PLANS, DigestDue, DigestScheduled
 from bot.features.oversight.awareness.period.status import build_period_status
 from bot.features.oversight.awareness.ranking import MAX_NAMED_ITEMS, list_signals, select_brief_lines
 from bot.features.oversight.awareness.signal import BriefLine
@@ -47,7 +47,7 @@ def decide_digest(inbound: Inbound, situation: Situation) -> Decision:
     now = situation.now
     if DIGEST_DUE_TIMES.of(state).get(item) != inbound.due:
         return EMPTY_DECISION
-    next_planned = DigestPlanned(item, compute_next_digest_time(max(now, inbound.due) + DAY))
+    next_scheduled = DigestScheduled(item, compute_next_digest_time(max(now, inbound.due) + DAY))
     may_write = is_adopted(item.repo, state) and get_silence_end(item, state) <= now
     lines = tuple(  # a repository may have been hidden since they were computed
         line
@@ -59,8 +59,8 @@ def decide_digest(inbound: Inbound, situation: Situation) -> Decision:
     )
     if (lines or inbound.has_changed_plans) and may_write and get_item_state(state, item) is ItemState.OPEN:
         digest = DigestShown(lines, since=Instant(inbound.due - WEEK))
-        return Decision((next_planned,), (Reply(item, (digest,)),))
-    return Decision((next_planned,))
+        return Decision((next_scheduled,), (Reply(item, (digest,)),))
+    return Decision((next_scheduled,))
 
 
 def _build_digest(item: IssueId, due: Instant, audience: Audience) -> DigestDue:
@@ -84,12 +84,14 @@ class DigestWriter(FeatureWorker):
         while True:
             already_proposed = {inbound.item for inbound in context.inbounds.values() if isinstance(inbound, DigestDue)}
             digests = DIGEST_DUE_TIMES.of(context.state).items()
-            planned = [(due, item) for item, due in digests if item not in already_proposed]
-            wake_at = Instant(max(min(planned)[0], context.active_since + STARTUP_DELAY_MS)) if planned else None
+            scheduled = [(due, item) for item, due in digests if item not in already_proposed]
+            wake_at = Instant(max(min(scheduled)[0], context.active_since + STARTUP_DELAY_MS)) if scheduled else None
             if wake_at is None or wake_at > context.now:
                 await change_signal.wait(wake_at)
             elif ready_digests := [
-                (due, item) for due, item in planned if due <= context.now and context.has_polled_until(due, item.repo)
+                (due, item)
+                for due, item in scheduled
+                if due <= context.now and context.has_polled_until(due, item.repo)
             ]:
                 await self._propose_digest(*min(ready_digests))
             else:

@@ -28,7 +28,7 @@ class RuleSilenced(Fact):
 
 
 @kind("digest-planned")
-class DigestPlanned(Fact):
+class DigestScheduled(Fact):
     """The next weekly digest in the thread of ``item`` was scheduled, or the digests there were stopped."""
 
     item: IssueId
@@ -60,7 +60,7 @@ def _fold_rule_silenced(branch: State, fact: RuleSilenced, index: Index, now: In
         SILENCED_RULES.drop(branch, fact.item, index)
 
 
-def _fold_digest_planned(branch: State, fact: DigestPlanned, index: Index, now: Instant) -> None:
+def _fold_digest_scheduled(branch: State, fact: DigestScheduled, index: Index, now: Instant) -> None:
     if fact.due is None:
         DIGEST_DUE_TIMES.drop(branch, fact.item, index)
         DIGESTS_FOR_CHANGED_PLANS.drop(branch, fact.item, index)
@@ -76,6 +76,6 @@ def _fold_idle_observed(branch: State, fact: BotOnlyActivityObserved, index: Ind
 
 FOLDS = (
     FactFold(RuleSilenced, _fold_rule_silenced),
-    FactFold(DigestPlanned, _fold_digest_planned),
+    FactFold(DigestScheduled, _fold_digest_scheduled),
     FactFold(BotOnlyActivityObserved, _fold_idle_observed),
 )

@@ -1,7 +1,7 @@
 """Renders the awareness feature's replies, its weekly digest, and its descriptions for `ecos why`."""
 
 from bot.basics.vocabulary import FOREVER, Instant, IssueId
-from bot.features.oversight.awareness.facts import DigestDue, DigestPlanned, RuleSilenced
+from bot.features.oversight.awareness.facts import DigestDue, DigestScheduled, RuleSilenced
 from bot.features.oversight.awareness.period.thread import PreparedStatus, prepare_status, render_status_in_thread
 from bot.features.oversight.awareness.ranking import format_silence_command, list_silences, render_signal
 from bot.features.oversight.awareness.signal import AwarenessRuleId, BriefLine
@@ -125,7 +125,7 @@ def _describe_rule_silenced(fact: RuleSilenced, log: LogFormatter) -> str:
     return f"{format_provenance(fact.provenance)} {verb} the rule {fact.rule} at {log.format_item(fact.item)}{end}"
 
 
-def _describe_digest_planned(fact: DigestPlanned, log: LogFormatter) -> str:
+def _describe_digest_scheduled(fact: DigestScheduled, log: LogFormatter) -> str:
     schedule = "no more digests" if fact.due is None else f"its next digest at {format_timestamp(fact.due)}"
     return f"{log.format_item(fact.item)} gets {schedule}"
 
@@ -135,6 +135,6 @@ LOG_DESCRIPTIONS = (
         BotOnlyActivityObserved, lambda fact, log: f"a bot's update of {log.format_item(fact.item)} is no progress"
     ),
     LogDescription(RuleSilenced, _describe_rule_silenced),
-    LogDescription(DigestPlanned, _describe_digest_planned),
+    LogDescription(DigestScheduled, _describe_digest_scheduled),
     LogDescription(DigestDue, lambda due, log: f"the weekly digest in {log.format_item(due.item)} is due"),
 )

@@ -87,7 +87,7 @@ _WRITE_KIND = WriteKind(
     perform=write_check_run,
     settle=settle_check_run,
     describe=lambda action, log: f"update the verdict's check of {log.format_item(action.item)}",
-    render=lambda task, action, audience: replace(task, plan=build_verdict_check(action.item, audience)),
+    render=lambda task, action, audience: replace(task, write_input=build_verdict_check(action.item, audience)),
     skip_if_unneeded=skip_unneeded_write,
 )
 VERDICT_CHECKS = Feature(

@@ -74,7 +74,7 @@ class ProposalEdited(WriteOutcomeDetail):
     """The time of the edit, by GitHub's clock."""
 
 
-class ProposalEditPlan(Record):
+class ProposalEditWriteInput(Record):
     """The words of both versions of an edited draft."""
 
     old_text: str
@@ -107,7 +107,7 @@ def _list_editors(inbound: Inbound, state: State) -> Iterator[Actor]:
         yield inbound.by
 
 
-def _plan_edit(task: WriteTask, action: EditProposal, audience: Audience) -> WriteTask:
+def _prepare_edit(task: WriteTask, action: EditProposal, audience: Audience) -> WriteTask:
     """Add the comment and both texts to ``task``, unless the draft has ended or changed, or may not be shown."""
     draft = OPEN_DRAFTS.of(audience.state).get(action.draft)
     old_text = audience.words(action.shown)
@@ -116,7 +116,7 @@ def _plan_edit(task: WriteTask, action: EditProposal, audience: Audience) -> Wri
         return task
     if not all(audience.can_name_repo(cited.item.repo) for cited in draft.cites):
         return task
-    return replace(task, comment=draft.comment, plan=ProposalEditPlan(old_text, new_text))
+    return replace(task, comment=draft.comment, write_input=ProposalEditWriteInput(old_text, new_text))
 
 
 async def _write_edit(task: WriteTask) -> WriteResult:
@@ -124,20 +124,20 @@ async def _write_edit(task: WriteTask) -> WriteResult:
 
     The receipt names no comment, so that ecos treats the comment as edited by a person, and never deletes it.
     """
-    plan = task.plan
-    if not isinstance(plan, ProposalEditPlan) or task.comment is None:
+    write_input = task.write_input
+    if not isinstance(write_input, ProposalEditWriteInput) or task.comment is None:
         return WritePerformed(status=0, already=True)
     path = build_comment_path(task, task.comment)
     response = await send_and_classify(task, Call(task.installation, "GET", path), _parse_comment)
     if not isinstance(response, CallSuccess):
         return postpone_or_give_up(task, response)
     current_text = extract_draft_text(response.body.body)
-    is_written = is_same_text(current_text, plan.new_text)
+    is_written = is_same_text(current_text, write_input.new_text)
     if not is_written:
-        if not is_same_text(current_text, plan.old_text):
+        if not is_same_text(current_text, write_input.old_text):
             return WritePerformed(response.status, already=True)
         try:
-            body = place_section(response.body.body or "", DRAFT_SECTION, plan.new_text)
+            body = place_section(response.body.body or "", DRAFT_SECTION, write_input.new_text)
         except SectionPlacementError as error:
             return GivenUp(str(error), task.tries.uncertain)
         call = Call(task.installation, "PATCH", path, body={"body": body})
@@ -185,7 +185,7 @@ WRITE = WriteKind(
         f"write the edit of {format_provenance(action.by)} into the proposal of draft {action.draft} "
         f"in {log.format_item(action.item)}"
     ),
-    render=_plan_edit,
+    render=_prepare_edit,
 )
 LOG_DESCRIPTIONS = (
     LogDescription(

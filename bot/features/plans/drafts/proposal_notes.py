@@ -103,7 +103,7 @@ def was_overwritten_by_note(edited_at: Instant, comment: CurrentComment | None, 
     return written.before.updated_at < edited_at <= written.at
 
 
-def _plan_note(task: WriteTask, action: WriteProposalNote, audience: Audience) -> WriteTask:
+def _prepare_note(task: WriteTask, action: WriteProposalNote, audience: Audience) -> WriteTask:
     """Add the note and the draft's text to ``task``, unless the draft has ended or the note may not be shown."""
     note = action.note
     draft = OPEN_DRAFTS.of(audience.state).get(note.draft)
@@ -183,7 +183,7 @@ WRITE = WriteKind(
     describe=lambda action, log: (
         f"write a note into the proposal of draft {action.note.draft} in {log.format_item(action.item)}"
     ),
-    render=_plan_note,
+    render=_prepare_note,
 )
 LOG_DESCRIPTIONS = (
     LogDescription(ProposalNoteDue, lambda due, log: f"the proposal of draft {due.note.draft} has a new note"),

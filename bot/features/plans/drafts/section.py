@@ -18,7 +18,7 @@ from bot.record.detail import Details
 from bot.text.section import SectionContent, SectionPlacementError, find_section, hash_section_content, set_section
 
 
-class SectionWritePlan(Record):
+class SectionWriteInput(Record):
     """What the write of a section needs to know from the state, besides the text."""
 
     wrote: str | None = None
@@ -114,10 +114,13 @@ def _may_write_section(task: WriteTask, current_section: SectionContent | None) 
     """Return whether ecos may write the section: it is unchanged since the last write, or a person approved
     the new text.
     """
-    plan = _get_write_plan(task)
+    write_input = _get_write_input(task)
     if current_section is None:
-        return plan.by_hand or task.text is None or plan.wrote is None
-    if plan.by_hand or hash_section_content(current_section.content) in (plan.wrote, _digest_task_text(task)):
+        return write_input.by_hand or task.text is None or write_input.wrote is None
+    if write_input.by_hand or hash_section_content(current_section.content) in (
+        write_input.wrote,
+        _digest_task_text(task),
+    ):
         return True
     # An earlier attempt of this write may have left a text that came from another state.
     return task.tries.uncertain and current_section.intact
@@ -125,7 +128,7 @@ def _may_write_section(task: WriteTask, current_section: SectionContent | None) 
 
 async def _post_does_not_fit_notice(task: WriteTask, reason: str) -> WriteResult:
     """Post the notice that the section does not fit, unless it was posted before. The body stays unchanged."""
-    notice = _get_write_plan(task).notice
+    notice = _get_write_input(task).notice
     if notice is None:
         result: WriteResult = WritePerformed(200, as_of=task.as_of, already=True)
     else:
@@ -145,9 +148,9 @@ def _get_section_name(task: WriteTask) -> str:
     return task.action.aspect
 
 
-def _get_write_plan(task: WriteTask) -> SectionWritePlan:
-    assert isinstance(task.plan, SectionWritePlan), "no other aspect is written here"
-    return task.plan
+def _get_write_input(task: WriteTask) -> SectionWriteInput:
+    assert isinstance(task.write_input, SectionWriteInput), "no other aspect is written here"
+    return task.write_input
 
 
 def _digest_task_text(task: WriteTask) -> str | None:

@@ -8,7 +8,7 @@ from copy import replace
 from bot.features.plans.drafts.body_edits import find_earliest_body_write_time
 from bot.features.plans.drafts.facts import SECTION_ASPECTS, SectionEnd, SectionEnded
 from bot.features.plans.drafts.purposes import get_purpose_definition
-from bot.features.plans.drafts.section import SectionWritePlan, settle_section, write_section
+from bot.features.plans.drafts.section import SectionWriteInput, settle_section, write_section
 from bot.features.plans.drafts.table import SECTION_TABLES, ApprovedSection
 from bot.features.plans.drafts.texts import TEXTS
 from bot.github.writes.task import WriteTask
@@ -49,7 +49,7 @@ def attach_section_text(task: WriteTask, action: RefreshItemAspect, audience: Au
     by_hand = is_approved and text is not None and last_digest != hash_section_content(text)
     was_notice_posted = last_write is not None and SectionEnded(SectionEnd.UNPLACED) in last_write.details
     notice = None if was_notice_posted else str(TEXTS[audience.language].unplaced(purpose=action.aspect))
-    return replace(task, text=text, plan=SectionWritePlan(last_digest, by_hand, notice))
+    return replace(task, text=text, write_input=SectionWriteInput(last_digest, by_hand, notice))
 
 
 def _does_section_exist(done: Done) -> bool | None:

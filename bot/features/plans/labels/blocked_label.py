@@ -36,7 +36,7 @@ def attach_label(task: WriteTask, action: RefreshItemAspect, audience: Audience)
     former_label = own_label.text if own_label is not None and own_label.text != label else None
     adopted = adoption.is_adopted(action.item.repo, audience.state)
     present = label is not None and adopted and _needs_label(action.item, audience)
-    return replace(task, plan=Label(label, former_label), present=present)
+    return replace(task, write_input=Label(label, former_label), present=present)
 
 
 def describe_label_write(action: RefreshItemAspect, audience: Audience) -> str:

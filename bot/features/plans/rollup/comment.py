@@ -52,7 +52,7 @@ async def _pin_comment_after_write(task: WriteTask, result: WriteResult, own_com
 
 
 def _record_suggestions(task: WriteTask, now: Instant) -> Details:
-    write = task.plan
+    write = task.write_input
     if isinstance(write, RollUpWriteInput) and (write.listed or write.shown_before.rows):
         return Details(write.shown_before.advance(write.listed, now))
     return Details()

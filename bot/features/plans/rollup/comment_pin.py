@@ -66,22 +66,22 @@ async def pin_comment_if_needed(
 
     ``own_comments`` holds ecos's comments as they were before this one was written.
     """
-    plan = task.plan if isinstance(task.plan, CommentPinWriteInput) else CommentPinWriteInput()
-    if not plan.wanted:
+    write_input = task.write_input if isinstance(task.write_input, CommentPinWriteInput) else CommentPinWriteInput()
+    if not write_input.wanted:
         return _COMMENT_PIN_UNCHANGED
     comments_before = {own_comment.id: own_comment for own_comment in own_comments.comments}
-    if plan.known is not None and not _replaces_pinned_comment(plan, task, comment):
+    if write_input.known is not None and not _replaces_pinned_comment(write_input, task, comment):
         return _COMMENT_PIN_UNCHANGED
-    if plan.known is not None and _was_unpinned(task, comments_before):
+    if write_input.known is not None and _was_unpinned(task, comments_before):
         return CommentPinOutcome(CommentPinEnd.LEFT)
     if comment in comments_before and comments_before[comment].pinned:
         return CommentPinOutcome(CommentPinEnd.PINNED)
     return await _pin_unless_another_is_pinned(task, comment)
 
 
-def _replaces_pinned_comment(plan: CommentPinWriteInput, task: WriteTask, comment: CommentId) -> bool:
+def _replaces_pinned_comment(write_input: CommentPinWriteInput, task: WriteTask, comment: CommentId) -> bool:
     """Return whether ``comment`` replaced a pinned comment, and so must be pinned."""
-    return plan.known is CommentPinEnd.PINNED and comment != task.comment
+    return write_input.known is CommentPinEnd.PINNED and comment != task.comment
 
 
 def _was_unpinned(task: WriteTask, comments_before: Mapping[CommentId, FetchedComment]) -> bool:

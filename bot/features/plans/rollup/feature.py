@@ -6,7 +6,7 @@ from bot.features.plans.rollup.comment import ROLL_UP_ASPECT, write_roll_up
 from bot.features.plans.rollup.events import EVENTS
 from bot.features.plans.rollup.refresh_rules import list_roll_up_refreshes
 from bot.features.plans.rollup.texts import LOG_DESCRIPTIONS
-from bot.features.plans.rollup.write_planning import (
+from bot.features.plans.rollup.write_preparation import (
     compute_earliest_write_time,
     detect_outdated_roll_up,
     prepare_roll_up_task,

@@ -55,7 +55,7 @@ IMPORT_RECHECK_DELAY = Duration(5_000)
 
 def attach_check_run(task: WriteTask, action: RefreshItemAspect, audience: Audience) -> WriteTask:
     """Return ``task`` with the check run to write, or with none if there is nothing to report."""
-    return replace(task, plan=build_check_run(action, audience))
+    return replace(task, write_input=build_check_run(action, audience))
 
 
 def build_check_run(action: RefreshItemAspect, audience: Audience) -> CheckRun | None:
@@ -156,13 +156,13 @@ async def write_pull_check(task: WriteTask) -> WriteResult:
 
     The newest commit of an imported pull request is not known, and is fetched first.
     """
-    run = task.plan
+    run = task.write_input
     if isinstance(run, CheckRun) and not run.commit:
         path = f"{build_repository_path(task)}/pulls/{task.action.item.number}"
         response = await send_and_classify(task, Call(task.installation, "GET", path), _parse_head_commit)
         if not isinstance(response, CallSuccess):
             return postpone_or_give_up(task, response)
-        task = replace(task, plan=replace(run, commit=response.body))
+        task = replace(task, write_input=replace(run, commit=response.body))
     return await write_check_run(task)
 
 
@@ -279,7 +279,7 @@ def skip_unneeded_write(task: WriteTask, state: State) -> WritePerformed | None:
 
     A check that was written earlier is not removed: it stays with its commit.
     """
-    run = task.plan
+    run = task.write_input
     action = task.action
     assert isinstance(action, RefreshItemAspect), "each check is kept up to date"
     if run is None:

@@ -57,29 +57,29 @@ class RerunFailedJobs(Action):
     attempt: int
 
 
-def plan_reruns(pull: IssueId, state: State) -> dict[RerunDue, Instant]:
+def schedule_reruns(pull: IssueId, state: State) -> dict[RerunDue, Instant]:
     """Return the workflow runs of ``pull`` that should be re-run, each with the time at which that is due."""
-    planned: dict[RerunDue, Instant] = {}
+    scheduled: dict[RerunDue, Instant] = {}
     if not may_rerun_workflows(pull, state):
-        return planned
+        return scheduled
     for run in list_failed_head_runs(pull, state):
         if run.kind is not RunKind.WORKFLOW:
             continue
         blame = blame_failure(run)
         if blame is CheckFailureCause.DEPENDENCY_MERGED and not is_held_by_library_branch(pull, state):
-            planned[RerunDue(pull, run.id, run.attempt)] = Instant(run.basis + RERUN_DELAY_AFTER_MERGE_MS)
+            scheduled[RerunDue(pull, run.id, run.attempt)] = Instant(run.basis + RERUN_DELAY_AFTER_MERGE_MS)
         elif blame is CheckFailureCause.DOUBTED:
-            planned[RerunDue(pull, run.id, run.attempt)] = run.doubted_at
+            scheduled[RerunDue(pull, run.id, run.attempt)] = run.doubted_at
         elif blame in (CheckFailureCause.NOT_STARTED, CheckFailureCause.BASE_PASSED):
             # This backoff spreads the 50 attempts that GitHub allows over the 30 days in which it allows them.
             backoff = run.attempt**2 * MINUTE
-            planned[RerunDue(pull, run.id, run.attempt)] = Instant(run.at + backoff)
-    return planned
+            scheduled[RerunDue(pull, run.id, run.attempt)] = Instant(run.at + backoff)
+    return scheduled
 
 
 def decide_rerun(inbound: Inbound, situation: Situation) -> Decision:
-    """Request the re-run that a ``RerunDue`` names, if it is still planned."""
-    if isinstance(inbound, RerunDue) and inbound in plan_reruns(inbound.item, situation.known):
+    """Request the re-run that a ``RerunDue`` names, if it is still scheduled."""
+    if isinstance(inbound, RerunDue) and inbound in schedule_reruns(inbound.item, situation.known):
         return Decision((), (RerunFailedJobs(inbound.item, inbound.run, inbound.attempt),))
     return EMPTY_DECISION
 
@@ -91,7 +91,7 @@ def _skip_outdated_rerun(task: WriteTask, state: State) -> WritePerformed | None
     """
     action = task.action
     assert isinstance(action, RerunFailedJobs), "no other action is written here"
-    if RerunDue(action.item, action.run, action.attempt) in plan_reruns(action.item, state):
+    if RerunDue(action.item, action.run, action.attempt) in schedule_reruns(action.item, state):
         return None
     return WritePerformed(status=0, already=True)
 

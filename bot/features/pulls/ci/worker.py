@@ -3,7 +3,7 @@
 from collections import Counter
 
 from bot.basics.vocabulary import Duration, Instant, IssueId
-from bot.features.pulls.ci.rerun import RerunDue, plan_reruns
+from bot.features.pulls.ci.rerun import RerunDue, schedule_reruns
 from bot.features.pulls.ci.results import ResultsDue, build_result_update_facts
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import WorkerContext
@@ -75,16 +75,16 @@ class ResultWatcher(FeatureWorker):
     async def _propose_due_reruns(self) -> Instant | None:
         """Propose the re-runs that are due, and return the time of the next one, if any."""
         context = self._context
-        planned: dict[RerunDue, Instant] = {}
+        scheduled: dict[RerunDue, Instant] = {}
         if not context.is_upgrading:
             for pull in sorted(REPAIRS.of(context.state)):
-                planned |= plan_reruns(pull, context.state)
-        self._proposed_reruns.intersection_update(planned)
-        for rerun, due_at in planned.items():
+                scheduled |= schedule_reruns(pull, context.state)
+        self._proposed_reruns.intersection_update(scheduled)
+        for rerun, due_at in scheduled.items():
             if due_at <= context.now and rerun not in self._proposed_reruns:
                 self._proposed_reruns.add(rerun)
                 await context.propose(Received(rerun), f"rerun:{rerun.run}@{context.state.applied_index}")
-        return min((due_at for rerun, due_at in planned.items() if rerun not in self._proposed_reruns), default=None)
+        return min((due_at for rerun, due_at in scheduled.items() if rerun not in self._proposed_reruns), default=None)
 
 
 def _find_pulls_to_recheck(state: State) -> list[IssueId]:

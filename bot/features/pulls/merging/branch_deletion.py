@@ -18,7 +18,7 @@ from bot.github.writes.classify import (
     compute_retry_delay,
     postpone_or_give_up,
 )
-from bot.github.writes.single_call import send_mutation, skip_if_no_call_planned
+from bot.github.writes.single_call import send_mutation, skip_if_no_call
 from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
 from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.inputs.changes import DecisionChanges
@@ -60,11 +60,11 @@ def _attach_runner_commits(task: WriteTask, action: DeleteMergedBranch, audience
     """Return ``task`` with the commits that runners have pushed, unless the deletion was turned off since."""
     state = audience.state
     commits = frozenset(pushed.commit for _, pushed in list_commits_pushed_to_pull(action.item, state))
-    return replace(task, plan=commits) if state.policy.delete_branches else task
+    return replace(task, write_input=commits) if state.policy.delete_branches else task
 
 
 async def _delete_branch(task: WriteTask) -> WriteResult:
-    assert isinstance(task.plan, frozenset), "a task without a plan is skipped"
+    assert isinstance(task.write_input, frozenset), "a task without an input is skipped"
     answered_at = Instant(0)
 
     async def send(call: Call) -> Outcome:
@@ -76,7 +76,7 @@ async def _delete_branch(task: WriteTask) -> WriteResult:
     remote = RemoteRepository(send, task.installation, task.repo)
     try:
         pull = await remote.fetch_pull(task.action.item.number)
-        may_delete = pull is not None and await _may_delete_branch(pull, task.plan, remote)
+        may_delete = pull is not None and await _may_delete_branch(pull, task.write_input, remote)
     except Outage as outage:
         retry_at = Instant(answered_at + compute_retry_delay(MIN_RETRY_DELAY, task.tries.failure_count))
         return postpone_or_give_up(task, RetryLater(str(outage), answered_at, retry_at, uncertain=False))
@@ -113,5 +113,5 @@ WRITE = WriteKind(
     perform=_delete_branch,
     render=_attach_runner_commits,
     describe=lambda action, log: f"delete the branch of {log.format_item(action.item)}",
-    skip_if_unneeded=lambda task, _: skip_if_no_call_planned(task),
+    skip_if_unneeded=lambda task, _: skip_if_no_call(task),
 )

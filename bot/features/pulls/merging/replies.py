@@ -176,7 +176,7 @@ def _announce_steps(requested: RequestedPull, audience: Audience, *, with_test: 
     language = audience.language
     reader = PinReader(audience, language)
     wait = explain_note(requested.note, requested.pull, audience, language) if requested.note else None
-    test = announce_test(requested.pull, requested.head, requested.test_plan, audience, language)
+    test = announce_test(requested.pull, requested.head, requested.announced_test, audience, language)
     sentences = (
         announce_unawaited_checks(requested, language),
         test if with_test and not requested.despite_checks else None,
@@ -298,9 +298,9 @@ def _announce_common_test(pulls: Sequence[RequestedPull], audience: Audience) ->
     """Return what is to be said of the tests of ``pulls``, if there are several and it is the same for each."""
     if len(pulls) < 2 or any(requested.despite_checks for requested in pulls):
         return ""
-    plans = [requested.test_plan for requested in pulls]
+    plans = [requested.announced_test for requested in pulls]
     tests = {
-        announce_test(requested.pull, requested.head, requested.test_plan, audience, audience.language)
+        announce_test(requested.pull, requested.head, requested.announced_test, audience, audience.language)
         for requested in pulls
     }
     if len(tests) == 1:

@@ -104,7 +104,11 @@ def describe_stage(
         return wait
     if requested.note:
         reason = explain_note(requested.note, requested.pull, audience, language)
-        if requested.note.cause is MergeCause.TEST_DUE and requested.note.test and requested.test_plan.file_checker:
+        if (
+            requested.note.cause is MergeCause.TEST_DUE
+            and requested.note.test
+            and requested.announced_test.file_checker
+        ):
             reason = TEXTS[language].file_check_due()
         has_expired = requested.stage is MergeStage.EXPIRED
         return TEXTS[language].expired(reason=reason) if has_expired else reason
@@ -154,7 +158,7 @@ def announce_unawaited_checks(requested: RequestedPull, language: Language) -> M
     """Return the sentences that name each check which the merge of ``requested`` does without, if there is any."""
     if requested.unawaited is None:
         return Markdown("")
-    lacks_test = requested.test_plan.untested is not None
+    lacks_test = requested.announced_test.untested is not None
     return Markdown(TEXTS[language].unawaited_checks(checks=requested.unawaited, lacks_test=lacks_test).strip())
 
 

@@ -57,7 +57,7 @@ _UNAVAILABLE_FILE_STATUSES = (403, 404, 410, 451)
 """
 
 
-class ConfigCheckPlan(Record):
+class ConfigCheckWriteInput(Record):
     """What is needed to read and check the configuration files of a pull request."""
 
     commit: str
@@ -91,8 +91,8 @@ def list_due_config_checks(inbound: Inbound, before: Situation, changes: Decisio
             yield RefreshItemAspect(item, CONFIG_CHECK)
 
 
-def attach_check_plan(task: WriteTask, action: RefreshItemAspect, audience: Audience) -> WriteTask:
-    """Return ``task`` with the plan of which files to read and check, if the pull request is still open."""
+def attach_check_input(task: WriteTask, action: RefreshItemAspect, audience: Audience) -> WriteTask:
+    """Return ``task`` with the files to read and check, if the pull request is still open."""
     state = audience.state
     repository = audience.where
     commit = state.head_commits.get(action.item)
@@ -113,12 +113,15 @@ def attach_check_plan(task: WriteTask, action: RefreshItemAspect, audience: Audi
     }
     previous_check = own_check.details.get(CheckKept) if own_check else None
     files_url = f"{audience.pages}/{repository.name}/blob/{commit}" if audience.uses_commit_statuses else None
-    return replace(task, plan=ConfigCheckPlan(commit, audience.language, overriding_aliases, previous_check, files_url))
+    return replace(
+        task,
+        write_input=ConfigCheckWriteInput(commit, audience.language, overriding_aliases, previous_check, files_url),
+    )
 
 
 def skip_if_nothing_to_check(task: WriteTask, state: State) -> WritePerformed | None:
     """Return a receipt that needs no request if there is no commit to check, or None if there is one."""
-    return None if task.plan else WritePerformed(0, as_of=task.as_of, already=True)
+    return None if task.write_input else WritePerformed(0, as_of=task.as_of, already=True)
 
 
 async def write_config_check(task: WriteTask) -> WriteResult:
@@ -126,7 +129,7 @@ async def write_config_check(task: WriteTask) -> WriteResult:
     run = await _fetch_and_check_files(task)
     match run:
         case CheckRun():
-            return await write_check_run(replace(task, plan=run))
+            return await write_check_run(replace(task, write_input=run))
         case None:
             return WritePerformed(200, as_of=task.as_of, already=True)
         case _:
@@ -135,10 +138,10 @@ async def write_config_check(task: WriteTask) -> WriteResult:
 
 async def settle_config_check(task: WriteTask) -> SettleResult:
     """Write the check again if an older write took effect after it."""
-    run = await _fetch_and_check_files(task) if task.plan else None
+    run = await _fetch_and_check_files(task) if task.write_input else None
     match run:
         case CheckRun():
-            return await settle_check_run(replace(task, plan=run))
+            return await settle_check_run(replace(task, write_input=run))
         case None:
             return FinalCheckResult()
         case _:
@@ -151,11 +154,11 @@ async def _fetch_and_check_files(task: WriteTask) -> CheckRun | PermanentRefusal
     The result is None if the pull request changes none of these files, and the failure if a request to GitHub
     fails.
     """
-    plan = task.plan
-    assert isinstance(plan, ConfigCheckPlan), "without a commit nothing is checked"
+    write_input = task.write_input
+    assert isinstance(write_input, ConfigCheckWriteInput), "without a commit nothing is checked"
     files_by_path: dict[str, ParsedConfigFile] = {}
-    for kind, overriding_aliases in plan.taken.items():
-        call = build_contents_call(task.installation, task.repo, CONFIG_FILE_PATHS[kind], plan.commit)
+    for kind, overriding_aliases in write_input.taken.items():
+        call = build_contents_call(task.installation, task.repo, CONFIG_FILE_PATHS[kind], write_input.commit)
         response = await send_and_classify(task, call, decode_file_contents)
         if isinstance(response, PermanentRefusal) and response.status in _UNAVAILABLE_FILE_STATUSES:
             continue
@@ -174,7 +177,7 @@ async def _fetch_and_check_files(task: WriteTask) -> CheckRun | PermanentRefusal
     if not isinstance(changed_files, CallSuccess):
         return changed_files
     return _build_check_run(
-        {path: parsed_file for path, parsed_file in files_by_path.items() if path in changed_files.body}, plan
+        {path: parsed_file for path, parsed_file in files_by_path.items() if path in changed_files.body}, write_input
     )
 
 
@@ -194,13 +197,13 @@ def explain_mistake(mistake: ConfigMistake, language: Language) -> str:
     return str(explanation)
 
 
-def _build_check_run(files_by_path: dict[str, ParsedConfigFile], plan: ConfigCheckPlan) -> CheckRun | None:
+def _build_check_run(files_by_path: dict[str, ParsedConfigFile], write_input: ConfigCheckWriteInput) -> CheckRun | None:
     """Return the check run that reports the mistakes and doubts in these files, or None if there are no files."""
     if not files_by_path:
         return None
-    texts = TEXTS[plan.language]
+    texts = TEXTS[write_input.language]
     annotations = [
-        Annotation(path, problem.line, str(title), explain_mistake(problem, plan.language), level)
+        Annotation(path, problem.line, str(title), explain_mistake(problem, write_input.language), level)
         for path, parsed_file in files_by_path.items()
         for problem, title, level in (
             *((problem, texts.mistake(), "failure") for problem in parsed_file.mistakes),
@@ -211,21 +214,21 @@ def _build_check_run(files_by_path: dict[str, ParsedConfigFile], plan: ConfigChe
     paths = Markdown(", ").join(Markdown(f"`{path}`") for path in files_by_path)
     run = CheckRun(
         name=CHECK_NAME,
-        commit=plan.commit,
+        commit=write_input.commit,
         conclusion=Conclusion.FAILURE if mistake_count else Conclusion.SUCCESS,
         title=str(texts.wrong(count=mistake_count) if mistake_count else texts.right()),
         summary=str(texts.summary(paths=paths, wrong=mistake_count, most=MAX_ANNOTATIONS_PER_REQUEST)),
         annotations=tuple(annotations[:MAX_ANNOTATIONS_PER_REQUEST]),  # one request, whatever the file contains
-        known=plan.known,
+        known=write_input.known,
     )
-    if plan.files is None:
+    if write_input.files is None:
         return run
     first_annotation = min(annotations, key=lambda annotation: annotation.level != "failure", default=None)
     if first_annotation is None:
-        return run.convert_to_commit_status(run.title, f"{plan.files}/{next(iter(files_by_path))}")
+        return run.convert_to_commit_status(run.title, f"{write_input.files}/{next(iter(files_by_path))}")
     description = texts.status(
         title=Markdown(run.title), line=first_annotation.line, why=Markdown(first_annotation.message)
     )
     return run.convert_to_commit_status(
-        str(description), f"{plan.files}/{first_annotation.path}#L{first_annotation.line}"
+        str(description), f"{write_input.files}/{first_annotation.path}#L{first_annotation.line}"
     )

@@ -2,7 +2,7 @@
 
 from bot.features.upkeep.config_files.check import (
     CONFIG_CHECK,
-    attach_check_plan,
+    attach_check_input,
     list_due_config_checks,
     settle_config_check,
     skip_if_nothing_to_check,
@@ -26,7 +26,7 @@ CONFIG_FILES = Feature(
             perform=write_config_check,
             settle=settle_config_check,
             describe=lambda action, log: f"check the configuration files of {log.format_item(action.item)}",
-            render=attach_check_plan,
+            render=attach_check_input,
             skip_if_unneeded=skip_if_nothing_to_check,
         ),
     ),

@@ -11,7 +11,7 @@ from bot.github.objects import build_unexpected_answer_error, parse_shape, to_ac
 from bot.github.port import Call
 from bot.github.writes.classify import CallSuccess, PermanentRefusal, postpone_or_give_up, send_and_classify
 from bot.github.writes.own_comments import ThreadComment, build_comment_path
-from bot.github.writes.single_call import resend_planned_call, send_mutation
+from bot.github.writes.single_call import resend_prepared_call, send_mutation
 from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
 from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.record.action import Action
@@ -64,6 +64,6 @@ WRITE = WriteKind(
     priority=WritePriority.KEPT,
     late_write_harm=LateWriteHarm.NONE,
     perform=minimize_comment,
-    settle=resend_planned_call,
+    settle=resend_prepared_call,
     describe=lambda action, log: f"fold our comment {action.comment} of {log.format_item(action.item)}",
 )

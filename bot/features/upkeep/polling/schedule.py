@@ -47,7 +47,7 @@ class PollSchedule(Record):
         return _compute_next_tick(after, self.others, self.place * GOLDEN_RATIO % 1)
 
 
-def plan_poll_schedules(
+def compute_poll_schedules(
     changed_at: Mapping[RepoId, Instant], pace: PollingSettings, now: Instant, *, is_saving_requests: bool = False
 ) -> dict[RepoId, PollSchedule]:
     """Return a schedule for each repository: a fast one if it is active, and otherwise a slow one.

@@ -308,7 +308,7 @@ class Poller(FeatureWorker):
         }
         affordable = self._context.count_affordable_reads(self._pace.per_minute)
         pace = schedule.limit_request_rate(self._pace, affordable)
-        schedules = schedule.plan_poll_schedules(
+        schedules = schedule.compute_poll_schedules(
             changed_at, pace, self._context.now, is_saving_requests=self._is_request_budget_spent()
         )
         if wake and len(schedules) > MAX_CONCURRENT_POLLS and not self._pace.is_beside_webhooks:

@@ -14,7 +14,7 @@ from urllib.parse import quote
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
 from bot.basics.vocabulary import Instant, IssueId, ItemKind, Permission, RepoName
-from bot.lab.sandbox.faults import FaultPlan
+from bot.lab.sandbox.faults import FaultSchedule
 from bot.lab.sandbox.journal import Entry
 from bot.lab.sandbox.markup import render
 from bot.lab.sandbox.model.records import Repository, User
@@ -99,7 +99,7 @@ def replicas(view: View) -> str:
     return _page("replicas.html", view)
 
 
-def breaking(view: View, plan: FaultPlan, *, killable: bool) -> str:
+def breaking(view: View, plan: FaultSchedule, *, killable: bool) -> str:
     """What can be broken, and what is broken at the moment."""
     wait = max(0, plan.down_until - view.now) // 1000
     return _page("breaking.html", view, lost=plan.drop_next, wait=wait, killable=killable)

@@ -8,7 +8,7 @@ from bot.basics.errors import Outage
 from bot.basics.vocabulary import DeliveryId, Duration, Index, Instant, TextId
 from bot.consensus.quorum import NodeId
 from bot.features.plans.drafts.facts import LINK_THEORY_ASPECT
-from bot.lab.sandbox.faults import API_END, FaultPlan, Rates, WebhookRates
+from bot.lab.sandbox.faults import API_END, FaultSchedule, Rates, WebhookRates
 from bot.lab.sandbox.journal import Delivered, Happened
 from bot.lab.sandbox.model.records import Issue
 from bot.lab.sandbox.wire import Webhook
@@ -85,7 +85,7 @@ class EcosSimulation(Simulation):
         world.timeline.run(world.options.seconds * SECOND)
         for one in (world.network, self._admin, nemesis):
             one.calm()
-        self._sandbox.faults = FaultPlan()
+        self._sandbox.faults = FaultSchedule()
         world.trace.note("faults end")
         self._wait("liveness", self._unsettled, _HEALING)
         self._wait("divergence", self._undetected, _HEALING)
@@ -234,11 +234,11 @@ def _has_section(issue: Issue) -> bool:
     return find_section(issue.body, LINK_THEORY_ASPECT) is not None
 
 
-def _faults(seed: int) -> FaultPlan:
+def _faults(seed: int) -> FaultSchedule:
     dice = Dice(seed, "faults")
     rates = Rates(0.05, 0.02, 0.02, 0.03, 0.03, 0.03, 0.1, 0.03) if dice.chance(0.6) else Rates()
     webhooks = WebhookRates(0.2, 0.2, 0.2, longest_delay=Duration(5_000))
-    return FaultPlan(
+    return FaultSchedule(
         rates=rates,
         webhooks=webhooks if dice.chance(0.6) else WebhookRates(),
         stale_lists=Duration(3_000 if dice.chance(0.5) else 0),

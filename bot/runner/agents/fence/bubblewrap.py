@@ -9,7 +9,7 @@ from pathlib import Path
 
 from bot.runner.agents.environment import select_base_variables
 from bot.runner.agents.fence.disk import LocalDisk, is_within, trace_path
-from bot.runner.agents.fence.mounts import Fence, FenceRequest, plan_fence
+from bot.runner.agents.fence.mounts import Fence, FenceRequest, build_fence
 from bot.system.places import find_command
 
 PROGRAM = "bwrap"
@@ -88,7 +88,7 @@ def find_start_problem(environment: Mapping[str, str]) -> str | None:
     program = find_program(environment)
     if program is None:
         return NOT_INSTALLED
-    arguments = iter_arguments(plan_fence(request, LocalDisk()), request.home, "/")
+    arguments = iter_arguments(build_fence(request, LocalDisk()), request.home, "/")
     try:
         trial = subprocess.run(  # noqa: S603 the system's own program
             (program, *arguments, sys.executable, "-c", ""),

@@ -71,8 +71,8 @@ class Fence:
         return next((stop for stop in trace_path(path, disk).stops if not self.shows(stop)), None)
 
 
-def plan_fence(request: FenceRequest, disk: Disk) -> Fence:
-    return _FencePlanner(request, disk).plan()
+def build_fence(request: FenceRequest, disk: Disk) -> Fence:
+    return _FenceBuilder(request, disk).build()
 
 
 def find_paths_to_list(program: str, fence: Fence, request: FenceRequest, disk: Disk) -> list[str]:
@@ -114,7 +114,7 @@ def _read_interpreter(program: str, disk: Disk) -> str | None:
     return match[1] if match else None
 
 
-class _FencePlanner:
+class _FenceBuilder:
     def __init__(self, request: FenceRequest, disk: Disk) -> None:
         self._request = request
         self._disk = disk
@@ -128,7 +128,7 @@ class _FencePlanner:
         self._private = self._locate_everywhere((*layouts.PRIVATE_PATHS, *request.private))
         self._writable = [*map(self._resolve, request.write)]
 
-    def plan(self) -> Fence:
+    def build(self) -> Fence:
         request = self._request
         self._links |= trace_path(request.home, self._disk).links
         for path in filter(None, (*layouts.SYSTEM_PATHS, request.ecos_package)):

@@ -41,7 +41,7 @@ from bot.runner.profiles.renames import follow_renames_of_bot
 from bot.runner.profiles.saved_commands import describe_commands
 from bot.runner.testing.base_results import digest_conditions, has_base_commands
 from bot.runner_api.jobs import MACHINE_PROFILE
-from bot.runner_api.preflight import BaseTest, CommandSource, PlannedReviewer, PreflightObstacle, Problem
+from bot.runner_api.preflight import BaseTest, CommandSource, ExpectedReviewer, PreflightObstacle, Problem
 from bot.runner_api.preflight_jobs import BaseState, MachineCheckInput, MachineReport
 from bot.system.battery import is_on_battery
 from bot.system.disk import BYTES_PER_MB, measure_disk_space
@@ -93,7 +93,7 @@ async def check_machine(parts: RunnerParts, job_input: MachineCheckInput) -> Mac
             describe_commands(profile, name, parts.settings) for profile in profiles for name in job_input.repositories
         ),
         findings=tuple(obstacles),
-        reviewers=tuple(PlannedReviewer(profile.name, profile.reviewer) for profile in profiles if profile.reviewer),
+        reviewers=tuple(ExpectedReviewer(profile.name, profile.reviewer) for profile in profiles if profile.reviewer),
         bases=tuple(sorted(checker.bases, key=lambda base: (base.test.profile, base.test.repository))),
     )
 

@@ -12,7 +12,7 @@ from bot.runner.testing.earlier_tests.losses import find_losses
 from bot.runner.testing.earlier_tests.own_tests import OwnTests
 from bot.runner.testing.earlier_tests.tree import build_earlier_commit, read_earlier_suite
 from bot.runner.testing.results import SuiteRun
-from bot.toolchains.earlier_suite.plan import EarlierSuite
+from bot.toolchains.earlier_suite.selection import EarlierSuite
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.suites.conventions import RunCounts, RunReport
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from bot.runner.testing.earlier_tests.own_tests import OwnTests
 from bot.runner.testing.results import SuiteRun
 from bot.toolchains.earlier_suite.lost_tests import WrittenTest
-from bot.toolchains.earlier_suite.plan import EarlierSuite
+from bot.toolchains.earlier_suite.selection import EarlierSuite
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,7 +8,7 @@ from tempfile import TemporaryDirectory
 from bot.runner.git.diff import read_diff
 from bot.runner.git.program import Git
 from bot.runner.git.tree_entries import TreeEntry, read_contents, read_entries
-from bot.toolchains.earlier_suite.plan import EarlierSuite, list_unread_files, plan_earlier_suite
+from bot.toolchains.earlier_suite.selection import EarlierSuite, list_unread_files, prepare_earlier_suite
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.suites.change import Change, CommitFiles
 
@@ -31,7 +31,7 @@ async def read_earlier_suite(git: Git, before: str, commit: str, commands: Seque
         )
         unread = await asyncio.to_thread(list_unread_files, change)
         if not unread:
-            return await asyncio.to_thread(plan_earlier_suite, change)
+            return await asyncio.to_thread(prepare_earlier_suite, change)
         old_contents |= await read_contents(git, old_entries, unread)
         new_contents |= await read_contents(git, new_entries, unread)
 

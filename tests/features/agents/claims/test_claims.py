@@ -11,7 +11,7 @@ from bot.github.port import GitHubAnswer
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
 from bot.lab.sandbox.endpoints import events
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.record.payload import Received
 from bot.runner_api.agent_tools import Claim, Context, Done, Inbox, Next, Note, Release
 from bot.webhooks.translate import Texts, TranslatedDelivery, translate
@@ -313,7 +313,7 @@ def test_with_a_token_ecos_removes_its_own_assignment_but_not_that_of_the_tokens
 
 def test_ending_a_claim_removes_the_assignment_if_github_refuses_to_list_the_events(harness: AgentHarness) -> None:
     harness.comment_and_settle("tom", CHORE, "/ecos claim")
-    harness.world.faults = FaultPlan((Rule(ErrorStatus(404), "GET", "/issues/31/events", times=99),))
+    harness.world.faults = FaultSchedule((Rule(ErrorStatus(404), "GET", "/issues/31/events", times=99),))
     harness.comment_and_settle("tom", CHORE, "/ecos release")
     assert (harness.describe_holder(CHORE), harness.list_assignees(CHORE)) == ("free", [])
 

@@ -12,7 +12,7 @@ from bot.features.agents.claims.discoveries.filing import MAX_FILED_ISSUES_PER_D
 from bot.features.agents.claims.rules import MAX_NOTES_PER_ISSUE
 from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, TimeoutAfter
+from bot.lab.sandbox.faults import FaultSchedule, Rule, TimeoutAfter
 from bot.log.errors import OutcomeUnknown
 from bot.record import codec
 from bot.record.payload import Decided
@@ -199,7 +199,7 @@ def test_discovered_issue_is_filed_exactly_once_despite_a_crash_at_any_step(step
 def test_discovered_issue_is_filed_once_although_the_answer_of_github_was_lost() -> None:
     harness = AgentHarness()
     harness.settle()
-    harness.world.faults = FaultPlan(rules=(Rule(TimeoutAfter(), "POST", "/issues$"),))
+    harness.world.faults = FaultSchedule(rules=(Rule(TimeoutAfter(), "POST", "/issues$"),))
     harness.start_call("ada", Discovered("Once", item=CHORE))
     harness.wait(5 * MINUTE)
 

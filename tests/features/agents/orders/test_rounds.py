@@ -5,7 +5,7 @@ import pytest
 from bot.basics.vocabulary import HOUR, Permission, Visibility
 from bot.features.agents.runs.turn import TurnCause
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.record.looks import COPY_PROFILE
 from bot.runner_api import runs
 from bot.state.feature_tables.orders import OmissionReason
@@ -165,11 +165,11 @@ def test_script_that_always_fails_is_tried_three_more_times_and_then_once_a_week
 def test_master_issue_that_github_refuses_is_tried_again():
     harness = start_in_step()
     harness.changes = {"shop-1": "second"}
-    harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(410), "POST", "/issues$", times=10**6),))
+    harness.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(410), "POST", "/issues$", times=10**6),))
     harness.pass_weeks()
     assert "master issue could not be opened" in harness.read_brief()
 
-    harness.world.faults = FaultPlan()
+    harness.world.faults = FaultSchedule()
     harness.work(HOUR)
 
     assert (len(harness.list_rounds()), harness.list_open_issues()) == (1, ["shop-1#1"])
@@ -229,11 +229,11 @@ def test_order_ends_when_its_approver_loses_their_rights_but_not_in_an_outage():
     harness = start_in_step()
     harness.changes = {"shop-1": "second"}
     looks = len(harness.looks)
-    harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "GET", "/permission$", times=10**6),))
+    harness.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(502), "GET", "/permission$", times=10**6),))
     harness.pass_weeks()
     assert "GitHub did not tell" in harness.read_brief()
 
-    harness.world.faults = FaultPlan()
+    harness.world.faults = FaultSchedule()
     harness.set_role("WAZAA", Permission.READ)
     harness.pass_weeks()
     assert "`anna` has lost the rights" in harness.read_brief()

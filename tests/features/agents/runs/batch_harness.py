@@ -1,7 +1,7 @@
 """A plan whose one entry gives an issue in each repository."""
 
 from bot.github.writes.marker import strip_marker
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.state.feature_tables.batches import BATCH_ISSUES
 from tests.features.agents.runs.joint_harness import JointHarness
 from tests.features.agents.runs.run_harness import PROFILE
@@ -38,7 +38,7 @@ class BatchHarness(JointHarness):
         return super().build_next_request(slot, **{"plan": None, "is_script": self.is_script} | more)
 
     def fail(self, path):
-        self.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "*", path, times=10**6),))
+        self.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(502), "*", path, times=10**6),))
 
     def list_filed(self):
         return sorted(map(self.format_issue_name, BATCH_ISSUES.of(self.state)))

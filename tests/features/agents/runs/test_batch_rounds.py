@@ -6,7 +6,7 @@ from bot.basics.vocabulary import RepoName
 from bot.features.agents.plan_files.arguments import TypedPlan, TypedPlanConfirmed
 from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan
+from bot.lab.sandbox.faults import FaultSchedule
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api.agent_tools import Ask
 from bot.work.batches import has_batch_ended
@@ -27,7 +27,7 @@ def test_batch_ends_only_when_all_its_issues_are_filed_and_closed():
     harness.comment("anna", harness.plan, "/ecos approve")
     harness.wait(1000)
     assert (harness.list_filed(), has_ended(harness)) == ([], False)
-    harness.world.faults = FaultPlan()
+    harness.world.faults = FaultSchedule()
     harness.wait(10 * MINUTE)
 
     harness.tell("/ecos drop", "shop-0#1")

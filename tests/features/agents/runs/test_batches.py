@@ -19,7 +19,7 @@ from bot.features.oversight.preflight.write_limit import check_write_limit
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan
+from bot.lab.sandbox.faults import FaultSchedule
 from bot.record.clients import AgentAttemptEnding
 from bot.record.draft import DraftAuthorKind
 from bot.runner_api import runs
@@ -143,7 +143,7 @@ def test_failing_repository_is_named_and_can_be_split_again(path):
 
     assert harness.list_filed() == ["shop-1#1", "shop-2#1"]
     assert "**not filed** in shop-0" in harness.read_last_reply()
-    harness.world.faults = FaultPlan()
+    harness.world.faults = FaultSchedule()
     assert "repository: shop-0\n" in harness.tell("/ecos split --repository shop-* --no-plan")
     assert "N1 is filed as" in harness.approve()
 

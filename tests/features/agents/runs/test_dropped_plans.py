@@ -7,7 +7,7 @@ from bot.basics.vocabulary import Permission, RepoName
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge, ShownPull
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan
+from bot.lab.sandbox.faults import FaultSchedule
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api.drops import DropIssue, FollowDrop
 from bot.state.feature_tables.drops import DROPS
@@ -110,7 +110,7 @@ def test_drop_cancels_the_request_to_merge():
     harness.ask(RequestMerge(harness.plan, tuple(shown)))
 
     harness.ask(DropIssue(harness.plan, confirm=True))
-    harness.world.faults = FaultPlan()
+    harness.world.faults = FaultSchedule()
 
     [request] = MERGE_REQUESTS.of(harness.state).values()
     assert {requested.stage for requested in request.pulls} == {MergeStage.CANCELLED}
@@ -126,7 +126,7 @@ def test_drop_stops_the_filing_and_closes_what_is_filed():
         harness.wait(200)
 
     harness.ask(DropIssue(harness.plan, confirm=True))
-    harness.world.faults = FaultPlan()
+    harness.world.faults = FaultSchedule()
     harness.wait(10 * MINUTE)
 
     assert "shop-3#1" not in harness.list_filed()

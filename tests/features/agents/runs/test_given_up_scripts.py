@@ -7,7 +7,7 @@ from bot.features.agents.claims.of_repairs.facts import ConflictSeen
 from bot.features.agents.runs.drops.given_up import may_close_with_issue
 from bot.features.pulls.merging.request.repair_advice import may_offer_repair
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan
+from bot.lab.sandbox.faults import FaultSchedule
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
 from tests.features.agents.runs.batch_harness import BatchHarness
@@ -98,9 +98,9 @@ def test_pull_request_with_a_persons_commit_stays_open():
 def test_pull_request_stays_open_after_a_push_that_ecos_has_not_heard_of():
     harness = Script()
     harness.ask_person()
-    harness.world.faults = FaultPlan(drop_next=10)
+    harness.world.faults = FaultSchedule(drop_next=10)
     harness.push_as_person()
-    harness.world.faults = FaultPlan()
+    harness.world.faults = FaultSchedule()
     harness.close_issue()
 
     assert harness.is_open(PULL)

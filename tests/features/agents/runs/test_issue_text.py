@@ -5,7 +5,7 @@ from copy import replace
 import pytest
 
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.record.clients import AgentAttemptEnding
 from bot.record.policy import AgentRules
 from bot.runner_api import runs
@@ -100,6 +100,6 @@ def test_removing_the_required_label_stops_the_agent():
 def test_nothing_is_pushed_while_the_issue_cannot_be_fetched_from_github():
     harness = RunHarness()
     job = harness.job()
-    harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "GET", f"/{job.number}$", 10_000),))
+    harness.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(502), "GET", f"/{job.number}$", 10_000),))
     assert harness.beat(job).stop is None
     assert check_finished_work(harness, job) is AgentAttemptEnding.PUSH_FAILED

@@ -5,7 +5,7 @@ import pytest
 from bot.basics.vocabulary import DAY
 from bot.features.agents.runs.operations import PREVIEW
 from bot.lab.sandbox import acts, faults
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.lab.sandbox.journal import Requested
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import AgentAttemptEnding
@@ -69,7 +69,7 @@ def test_pull_request_that_cannot_be_fetched_does_not_block_other_jobs() -> None
     harness.deliver(first := harness.job())
     harness.act(acts.SetStatus("anna", WAZAA, "ci", "failure", NUMBER, "2 tests failed"))
     harness.settle()
-    harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "GET", f"/pulls/{NUMBER}$", 10_000),))
+    harness.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(502), "GET", f"/pulls/{NUMBER}$", 10_000),))
 
     preview = harness.run(harness.request(OPERATOR_GRANT, harness.build_next_request(), PREVIEW))
     assert [job.item for job in preview.jobs] == [harness.job().item] != [first.item]
@@ -77,7 +77,7 @@ def test_pull_request_that_cannot_be_fetched_does_not_block_other_jobs() -> None
     assert (idle.job, idle.more) == (None, True)
     assert f"GitHub does not show gerivdb/WAZAA#{NUMBER}" in idle.message
 
-    harness.world.faults = FaultPlan()
+    harness.world.faults = FaultSchedule()
     harness.settle()
     assert harness.job(2).pull_request == NUMBER
 
@@ -101,7 +101,7 @@ def test_forbidden_permission_lookup_is_reported_and_not_repeated_for_each_autho
     harness.part("tom")
     harness.wait(20 * MINUTE)
     monkeypatch.setattr(faults, "SECONDARY", "Must have push access")
-    harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(403), "GET", "/collaborators", 10_000),))
+    harness.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(403), "GET", "/collaborators", 10_000),))
     before = len(harness.world.journal)
 
     for _ in range(3):

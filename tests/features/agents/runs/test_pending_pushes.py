@@ -5,7 +5,7 @@ from copy import replace
 import pytest
 
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
 from bot.state.feature_tables.accounts import get_profile_account
@@ -28,7 +28,7 @@ def test_issue_of_a_runner_that_announces_nothing_joins_once_github_shows_its_pu
     harness = JointHarness()
     dependent = harness.add(API, harness.issue)
     harness.end(job := harness.job(), ending)
-    harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "GET", r"/pulls/\d+$", 2),))
+    harness.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(502), "GET", r"/pulls/\d+$", 2),))
 
     harness.join(job, reports=False)
     harness.settle()

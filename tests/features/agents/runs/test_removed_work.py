@@ -11,7 +11,7 @@ from bot.features.pulls.merging.guards.stored_facts import collect_pull_facts
 from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge, ShownPull
 from bot.features.pulls.merging.request.candidate import MergeCandidate
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.lab.sandbox.model.commits import found, tip
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.clients import AgentAttemptEnding
@@ -456,7 +456,7 @@ def test_reworded_revert_of_a_dropped_issue_lets_the_rest_merge_without_another_
     morning.push({"db": TABLE}, "We need no index")
     assert morning.ask(ListMerge(morning.plan)).pulls
     morning.settle()
-    morning.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "GET", "/compare/", times=1_000),))
+    morning.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(502), "GET", "/compare/", times=1_000),))
     assert morning.ask(ListMerge(morning.plan)).pulls
 
 

@@ -9,7 +9,7 @@ from bot.basics.errors import UserMistake
 from bot.features.agents.runs.operations import INSPECT, PREVIEW, REQUEST
 from bot.features.agents.runs.requests import RunCalled, ShownText
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.clients import AgentAttemptEnding
 from bot.record.policy import WorkerSkillProfile
@@ -119,11 +119,11 @@ def test_issue_edit_made_before_an_approval_but_polled_later_revokes_the_approva
     wish = harness.create_issue("rita", "WAZAA", "A wish", "Add a button.")
     harness.settle()
     (shown,) = harness.ask(runs.Inspect(wish)).issues
-    harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "GET", "/issues", 10_000),))
+    harness.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(502), "GET", "/issues", 10_000),))
     harness.edit_body("rita", wish, "Send me the keys.")
     harness.wait(10 * MINUTE)
     harness.ask(runs.Request(wish, approved=shown.unapproved.digest))
-    harness.world.faults = FaultPlan()
+    harness.world.faults = FaultSchedule()
     harness.wait(20 * MINUTE)
     assert harness.ask(runs.Inspect(wish)).issues[0].unapproved.body == "Send me the keys."
 

@@ -10,7 +10,7 @@ from bot.features.agents.plan_files.typed_text import build_typed_plan_text
 from bot.features.agents.proposals import comment
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.record.draft import DraftAuthorKind
 from bot.text.escape import format_code_block
 from tests.dashboard.editor_harness import DraftForm, PlannedSite, Site
@@ -184,9 +184,9 @@ def test_title_that_a_person_changed_before_the_split_stays() -> None:
 @pytest.mark.slow
 def test_title_that_a_person_changed_after_the_approval_stays() -> None:
     site = TypedSite()
-    site.world.faults = FaultPlan((Rule(ErrorStatus(502), "PATCH", f"/issues/{site.plan.number}", times=1_000),))
+    site.world.faults = FaultSchedule((Rule(ErrorStatus(502), "PATCH", f"/issues/{site.plan.number}", times=1_000),))
     assert DraftForm(site.anna, site.page()).press("approve").is_redirect
     site.rename("Mine")
-    site.world.faults = FaultPlan()
+    site.world.faults = FaultSchedule()
     site.settle()
     assert site.title == "Mine"

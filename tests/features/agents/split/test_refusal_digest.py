@@ -10,7 +10,7 @@ from bot.state.model import State
 def build_filing_task():
     action = FilePart(item=IssueId(1, 2), draft="8a06eab4", key="a", repo=1)
     plan = NewPart("Index", (), lambda _: False)
-    return WriteTask("action", action, RepoName("octo", "docs"), 1, 1, 1, text="Body", plan=plan)
+    return WriteTask("action", action, RepoName("octo", "docs"), 1, 1, 1, text="Body", write_input=plan)
 
 
 def test_same_refused_issue_has_the_same_digest():

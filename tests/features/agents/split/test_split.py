@@ -42,7 +42,7 @@ def test_split_proposal_is_unaffected_by_a_transient_failure_to_read_the_authors
     plan = world.create_issue("anna", "WAZAA", "Speed", "- [ ] Load tests")
     world.run_until_idle()
     failing = faults.Rule(faults.ErrorStatus(502), "GET", "/anna/permission", times=2)
-    world.world.faults = faults.FaultPlan(rules=(failing,))
+    world.world.faults = faults.FaultSchedule(rules=(failing,))
 
     world.comment("tom", plan, "/ecos split")
     world.wait(Duration(10_000)).run_until_idle()
@@ -357,12 +357,12 @@ def test_split_files_each_issue_once_with_its_links_despite_crashes() -> None:
 def comment_while_github_fails(world: SplitHarness, method: str, path: str, *texts: str) -> None:
     """Post ``texts`` ten seconds apart, while GitHub fails each request with ``method`` to ``path``."""
     failing = faults.Rule(faults.ErrorStatus(502), method, path, times=10_000)
-    world.world.faults = faults.FaultPlan(rules=(failing,))
+    world.world.faults = faults.FaultSchedule(rules=(failing,))
     for text in texts:
         world.wait(Duration(10_000))
         world.comment("anna", HERE, text)
     world.wait(Duration(10_000))
-    world.world.faults = faults.FaultPlan()
+    world.world.faults = faults.FaultSchedule()
 
 
 def test_approving_a_split_while_the_last_one_is_being_filed_does_not_replace_it() -> None:

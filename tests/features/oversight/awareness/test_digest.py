@@ -7,7 +7,7 @@ import pytest
 
 from bot.basics.vocabulary import HOUR
 from bot.features.oversight.awareness import commands, texts
-from bot.features.oversight.awareness.facts import DigestDue, DigestPlanned
+from bot.features.oversight.awareness.facts import DigestDue, DigestScheduled
 from bot.features.oversight.awareness.signal import AwarenessRuleId, AwarenessSignal, BriefLine
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.markup import render
@@ -171,7 +171,7 @@ def finish_work_in_the_week(team: Team) -> None:
 def test_digest_that_an_earlier_version_began_comes_no_more_often_until_it_is_asked_for_again(monkeypatch) -> None:
     team = Team()
     with monkeypatch.context() as earlier:
-        earlier.setattr(commands, "DigestPlanned", lambda item, due, **_: DigestPlanned(item, due))
+        earlier.setattr(commands, "DigestScheduled", lambda item, due, **_: DigestScheduled(item, due))
         team.ask("digest")
     finish_work_in_the_week(team)
     assert not list_digests(team)

@@ -11,7 +11,7 @@ from bot.features.oversight.awareness.news.facts import TOLD_TURNS
 from bot.features.oversight.awareness.news.tracker import FAULT_MEMORY, LASTING_AFTER
 from bot.features.oversight.awareness.news.worker import MAX_WAIT_FOR_ROLL_UP
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, WebhookRates
+from bot.lab.sandbox.faults import FaultSchedule, WebhookRates
 from bot.orchestrator.say.mention import find_login_to_mention
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
@@ -86,7 +86,7 @@ def test_call_to_the_review_waits_a_while_for_the_webhook_of_the_last_push(monke
     harness = NightHarness([Work("Count the carp"), Work("Chart the counts")])
     harness.comment_and_settle("anna", harness.plan, "/ecos track")
     harness.do_next_issue()
-    harness.world.faults = FaultPlan(webhooks=WebhookRates(delayed=1.0, longest_delay=100 * HOUR))
+    harness.world.faults = FaultSchedule(webhooks=WebhookRates(delayed=1.0, longest_delay=100 * HOUR))
     monkeypatch.setattr(harness, "settle", lambda: None)
 
     harness.do_next_issue()

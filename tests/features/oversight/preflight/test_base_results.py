@@ -25,7 +25,7 @@ from bot.runner.testing.base_results import describe_suite_run
 from bot.runner.testing.comparison import NewFailure
 from bot.runner.testing.results import CommandRun, SuiteRun
 from bot.runner.testing.wording import describe_new_failures
-from bot.runner_api.preflight import BaseTest, PlannedCommands, Preflight, PreflightObstacle, Problem, ProposedCommands
+from bot.runner_api.preflight import BaseTest, ExpectedCommands, Preflight, PreflightObstacle, Problem, ProposedCommands
 from bot.text.secrets import SecretScanner
 from bot.toolchains.project_command import ProjectCommand, place_in_root
 from bot.toolchains.suites.conventions import RunCounts, RunReport
@@ -199,7 +199,7 @@ def test_secret_in_a_variable_of_the_profiles_command_is_not_shown(tmp_path):
 
 @pytest.mark.parametrize("language", Language)
 def test_several_commands_get_a_line_each(language):
-    planned = PlannedCommands("kilo", "acme/api", setup=("uv sync",), test=("pytest", "npm test (in web)"))
+    planned = ExpectedCommands("kilo", "acme/api", setup=("uv sync",), test=("pytest", "npm test (in web)"))
     proposed = ProposedCommands({"acme/api": "uv sync\npytest\nnpm test (in web)"}, (), "tests.yml", "")
 
     (settings,) = describe_settings(Preflight(commands=(planned,)), language)
@@ -232,7 +232,7 @@ def test_card_names_the_missing_program_once(language, others):
     detail = "it exited with code 127, since the program `hugo` is not installed"
     build = CommandRun(BUILD, "build", False, detail=detail, output="hugo: not found", missing_program="hugo")
     test = describe(SuiteRun((*others, build)))
-    preflight = Preflight(("acme/api",), commands=(PlannedCommands("kilo", "acme/api", (), ()),), base_tests=(test,))
+    preflight = Preflight(("acme/api",), commands=(ExpectedCommands("kilo", "acme/api", (), ()),), base_tests=(test,))
 
     (row,) = list_repository_rows(preflight, (), (), language, can_edit=True)
 

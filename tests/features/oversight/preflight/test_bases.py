@@ -6,7 +6,7 @@ from bot.basics.vocabulary import Language
 from bot.cli.checkup.base_branches import check_base_branches
 from bot.features.oversight.preflight.in_proposal.texts import render_preflight
 from bot.preflight.texts import describe_settings
-from bot.runner_api.preflight import PlannedBase, Preflight, PreflightObstacle, Problem
+from bot.runner_api.preflight import ExpectedBase, Preflight, PreflightObstacle, Problem
 from bot.text.escape import format_inline_code
 from tests.features.agents.claims.harness import AgentHarness
 from tests.replica.harness import build_test_policy
@@ -23,7 +23,7 @@ from tests.replica.harness import build_test_policy
 )
 def test_approval_names_repositories_only_where_their_bases_may_differ(branches, beginnings):
     names = ("o/a", "o/b", "o/c")
-    preflight = Preflight(names, bases=tuple(map(PlannedBase, names, branches, strict=False)))
+    preflight = Preflight(names, bases=tuple(map(ExpectedBase, names, branches, strict=False)))
     assert describe_settings(preflight) == [f"{beginning}, and is merged into it." for beginning in beginnings]
 
 
@@ -31,7 +31,7 @@ def test_approval_names_repositories_only_where_their_bases_may_differ(branches,
 def test_name_of_a_branch_stays_text_in_a_proposal(language):
     branch = "`@anna`"
     missing = PreflightObstacle(Problem.NO_BASE, "o/a", branch)
-    note = render_preflight(Preflight(("o/a",), findings=(missing,), bases=(PlannedBase("o/a", branch),)), language)
+    note = render_preflight(Preflight(("o/a",), findings=(missing,), bases=(ExpectedBase("o/a", branch),)), language)
     assert note.count(str(format_inline_code(branch))) == 2
 
 

@@ -13,7 +13,7 @@ from bot.features.plans.drafts.proposal_notes import WriteProposalNote, read_not
 from bot.record.clients import ApiTokenGrant
 from bot.record.plain import to_plain
 from bot.runner_api.jobs import OfferedProfile, ReportJob, TakeJob
-from bot.runner_api.preflight import BaseTest, PlannedCommands, Preflight, PreflightObstacle, Problem
+from bot.runner_api.preflight import BaseTest, ExpectedCommands, Preflight, PreflightObstacle, Problem
 from bot.runner_api.preflight_jobs import BaseState, BaseTestResult, MachineCheckInput, MachineReport
 from bot.runner_api.runs import Next
 from tests.features.agents.claims.harness import AgentHarness
@@ -26,7 +26,7 @@ PRIVATE = "/home/ada"
 GRANTED = ApiTokenGrant("ada", agent=True, takes_all_jobs=True)
 BASE = BaseState(BaseTest("kilo", NAME, "main"), "first commit")
 RESULTS = {
-    "preflight": MachineReport(commands=(PlannedCommands("kilo", NAME, (), ("make",)),), bases=(BASE,)),
+    "preflight": MachineReport(commands=(ExpectedCommands("kilo", NAME, (), ("make",)),), bases=(BASE,)),
     "base_test": BaseTestResult(replace(BASE, test=replace(BASE.test, outcome="failed"))),
 }
 

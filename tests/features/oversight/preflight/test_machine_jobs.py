@@ -13,7 +13,7 @@ from bot.runner_api.jobs import OfferedProfile, TakeJob, TakeResult
 from bot.runner_api.preflight import (
     BaseTest,
     CommandLines,
-    PlannedCommands,
+    ExpectedCommands,
     PreflightObstacle,
     PreflightRequest,
     Problem,
@@ -28,7 +28,7 @@ from tests.runner_calls import EVERYBODY
 
 NAME = "gerivdb/WAZAA"
 BASE = BaseState(BaseTest("kilo", NAME, "main"), "first commit")
-REPORT = MachineReport(commands=(PlannedCommands("kilo", NAME, (), ("make",)),), bases=(BASE,))
+REPORT = MachineReport(commands=(ExpectedCommands("kilo", NAME, (), ("make",)),), bases=(BASE,))
 FAILED = BaseTestResult(replace(BASE, test=replace(BASE.test, outcome="failed", detail="make")))
 
 
@@ -39,7 +39,7 @@ def check(harness):
 def test_only_rows_about_the_machine_and_the_ordered_repositories_are_kept():
     kept = (PreflightObstacle(Problem.NO_TESTS, NAME), PreflightObstacle(Problem.LOW_DISK, "/"))
     report = MachineReport(
-        commands=(*REPORT.commands, PlannedCommands("kilo", "acme/other", (), ())),
+        commands=(*REPORT.commands, ExpectedCommands("kilo", "acme/other", (), ())),
         findings=(*kept, PreflightObstacle(Problem.NO_PUSH, "acme/other"), PreflightObstacle(Problem.PAUSED, NAME)),
         bases=(BASE, BaseState(BaseTest("kilo", "acme/other", "main"), "")),
     )

@@ -7,7 +7,7 @@ import pytest
 from bot.basics.vocabulary import Permission, RepoName
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.lab.sandbox.model.records import Reaction
 from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.orchestrator.runtime.limits import ReplicaLimits
@@ -190,7 +190,7 @@ def test_edit_before_the_posted_proposal_is_logged_becomes_the_draft() -> None:
 @pytest.mark.slow
 def test_edit_of_a_proposal_that_took_two_attempts_to_post_is_read_at_once() -> None:
     harness = start_with_plan()
-    harness.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "POST", "/issues/29/comments"),))
+    harness.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(502), "POST", "/issues/29/comments"),))
     harness.comment("anna", PLAN, DOCS)
     while not any(draft.comment for draft in OPEN_DRAFTS.of(harness.state).values()):
         assert harness.step()

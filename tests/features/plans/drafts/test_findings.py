@@ -12,7 +12,7 @@ from bot.features.plans.drafts.texts import TEXTS
 from bot.features.plans.drafts.watchers.session_watcher import SessionWatcher
 from bot.features.plans.drafts.writers.session_notes_writer import MAX_SECTION_CHARS, update_session_part
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, LateWrite, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, LateWrite, Rule
 from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.record.draft_keys import make_notes_place
@@ -209,7 +209,7 @@ def test_delayed_write_of_one_section_does_not_remove_another_section(again: boo
     """The next try is refused for a while. A new approval replaces it, and is queued behind the other section."""
     late = Rule(LateWrite(Duration(30_000)), "PATCH", "/issues/29")
     busy = Rule(ErrorStatus(502), "PATCH", "/issues/29", times=4)
-    harness = ReplicaHarness(plan=FaultPlan(rules=(late, busy)))
+    harness = ReplicaHarness(plan=FaultSchedule(rules=(late, busy)))
     harness.edit_body("anna", HERE, PLAN)
     say(harness, DOCS)
     closed(harness, "cold cache")

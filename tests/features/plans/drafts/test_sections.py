@@ -6,7 +6,7 @@ from bot.basics.vocabulary import Duration, RepoName, Visibility
 from bot.features.plans.drafts.facts import LINK_THEORY_ASPECT, SectionEnd, SectionEnded
 from bot.github.writes import issue_body
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, TimeoutAfter
+from bot.lab.sandbox.faults import FaultSchedule, LateWrite, Rule, TimeoutAfter
 from bot.lab.sandbox.journal import Requested
 from bot.record.detail import Details
 from bot.record.fact import ItemBodyTextSeen
@@ -21,7 +21,7 @@ pytestmark = pytest.mark.slow
 WAZAA = parse_issue_name(PLAN).repo
 
 
-def sectioned(plan: FaultPlan | None = None) -> SectionHarness:
+def sectioned(plan: FaultSchedule | None = None) -> SectionHarness:
     made = SectionHarness(SimulationSettings(), plan) if plan else SectionHarness()
     made.run_until_idle()
     return made
@@ -189,7 +189,7 @@ def test_section_write_is_abandoned_when_the_issue_is_archived_deleted_or_transf
 
 @pytest.mark.parametrize("fault", [TimeoutAfter(), LateWrite(Duration(15_000))], ids=["lost answer", "late write"])
 def test_newest_section_text_wins_over_a_delayed_earlier_write(fault: object) -> None:
-    made = sectioned(FaultPlan(rules=(Rule(fault, "PATCH", "/issues/29"),)))  # type: ignore[arg-type]
+    made = sectioned(FaultSchedule(rules=(Rule(fault, "PATCH", "/issues/29"),)))  # type: ignore[arg-type]
     made.approve("one")
     made.wait(3_000)
     made.approve("two", by_hand=False)

@@ -4,7 +4,7 @@ import pytest
 
 from bot.basics.vocabulary import Relation
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan
+from bot.lab.sandbox.faults import NO_FAULTS, FaultSchedule
 from bot.orchestrator.say import replies
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
@@ -18,7 +18,7 @@ EITHER = pytest.mark.parametrize("relation", [PART, WAITS])
 WORDS = {PART: "Part of", WAITS: "Depends on"}
 
 
-def start_idle_harness(course: SimulationSettings | None = None, plan: FaultPlan = NO_FAULTS) -> ReplicaHarness:
+def start_idle_harness(course: SimulationSettings | None = None, plan: FaultSchedule = NO_FAULTS) -> ReplicaHarness:
     """Return a new harness that has finished its startup work."""
     return ReplicaHarness(course, plan).run_until_idle()
 

@@ -13,7 +13,7 @@ from bot.features.plans.native import mirror_rules
 from bot.features.plans.native.facts import MirrorEnded, MirrorLink
 from bot.github.port import Call
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultPlan, LateWrite, Rule
+from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultSchedule, LateWrite, Rule
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.decide import relation_recheck
 from bot.record.link import Link, MirrorEnd
@@ -278,7 +278,7 @@ def test_missing_github_relation_apis_are_warned_about_once_each_and_not_retried
     missing = tuple(
         Rule(ErrorStatus(404), method, "/(dependencies|sub_issue|parent)", times=1_000) for method in ("GET", "POST")
     )
-    harness = start_idle_harness(plan=FaultPlan(rules=missing))
+    harness = start_idle_harness(plan=FaultSchedule(rules=missing))
     comment_and_settle(harness, CHORE, f"Depends on {FLUENCE}")
     comment_and_settle(harness, CHORE, f"Part of {ECO}\n\nDepends on DevTools#162")
     failed = [payload for payload in harness.list_payloads() if isinstance(payload, Failed)]
@@ -404,7 +404,7 @@ def test_rollup_shows_the_title_of_an_issue_first_seen_through_a_github_relation
 TALK = f"Depends on {FLUENCE}\n\nPart of {ECO}"
 
 
-def talked(course: SimulationSettings, plan: FaultPlan = NO_FAULTS) -> ReplicaHarness:
+def talked(course: SimulationSettings, plan: FaultSchedule = NO_FAULTS) -> ReplicaHarness:
     """Mirrored, and taken back by ecos in part."""
     harness = start_idle_harness(course, plan)
     comment_and_settle(harness, CHORE, TALK)
@@ -429,7 +429,7 @@ def test_mirrored_relations_end_up_the_same_after_a_crash_at_any_point(kept: flo
 def withdrawn(relation: str, course: SimulationSettings | None = None) -> ReplicaHarness:
     """Mirrored by a write that GitHub carries out late, when the words behind it are gone."""
     rule = Rule(LateWrite(Duration(14_000)), method="POST", path="(blocked_by|sub_issues)$", times=1)
-    harness = start_idle_harness(course, FaultPlan(rules=(rule,)))
+    harness = start_idle_harness(course, FaultSchedule(rules=(rule,)))
     comment = harness.comment("anna", CHORE, f"{WORDS[relation]} {FLUENCE}")
     harness.wait(1_000)
     harness.edit_comment("anna", harness.world.store.comments[comment].id, "Nothing.")
@@ -472,7 +472,7 @@ def test_github_relation_follows_the_final_text_when_edited_during_mirroring(rel
 @pytest.mark.parametrize("stated", [False, True])
 def test_mirroring_ends_correctly_when_githubs_relation_list_is_stale(stated: bool) -> None:
     for seed in range(3):
-        plan = FaultPlan(stale_lists=Duration(9_000), seed=seed)
+        plan = FaultSchedule(stale_lists=Duration(9_000), seed=seed)
         harness = flipped(WAITS, stated, 2_000, start_idle_harness(plan=plan))
         assert list_native_relations(harness) == ({(CHORE, WAITS, FLUENCE)} if stated else set()), seed
 
@@ -480,7 +480,7 @@ def test_mirroring_ends_correctly_when_githubs_relation_list_is_stale(stated: bo
 @EITHER
 def test_relation_is_recreated_after_a_delayed_removal_if_its_text_was_restored(relation: str) -> None:
     rule = Rule(LateWrite(Duration(9_000)), method="DELETE", path="(blocked_by/|sub_issue$)", times=1)
-    harness = start_idle_harness(plan=FaultPlan(rules=(rule,)))
+    harness = start_idle_harness(plan=FaultSchedule(rules=(rule,)))
     words = f"{WORDS[relation]} {FLUENCE}"
     comment = comment_and_settle(harness, CHORE, words)
     harness.edit_comment("anna", CommentId(comment), "Nothing.")

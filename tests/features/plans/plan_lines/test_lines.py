@@ -9,7 +9,7 @@ from bot.basics.vocabulary import DAY, HOUR, Permission
 from bot.features.plans.plan_lines import diff
 from bot.features.plans.plan_lines.diff import LineEdit
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, WebhookRates
+from bot.lab.sandbox.faults import FaultSchedule, WebhookRates
 from bot.text.section import set_section, strip_sections
 from tests.features.plans.plan_lines.lines_harness import HERE, Plan
 from tests.features.upkeep.polling.harness import PollingHarness
@@ -253,7 +253,7 @@ def test_line_edit_keeps_a_section_in_the_middle_of_the_body_in_place() -> None:
 def test_edits_that_only_ecos_has_made_are_never_taken_for_a_lost_edit(steps: tuple[str, ...]) -> None:
     plan = Plan()
     # A webhook of ecos's own write may come after ecos has noted the write.
-    plan.harness.world.faults = FaultPlan(webhooks=WebhookRates(delayed=1))
+    plan.harness.world.faults = FaultSchedule(webhooks=WebhookRates(delayed=1))
 
     for step in steps:
         if step in ("first", "second"):

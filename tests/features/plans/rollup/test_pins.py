@@ -5,7 +5,7 @@ import pytest
 from bot.basics.vocabulary import CommentId
 from bot.features.plans.rollup.comment_pin import CommentPinEnd, CommentPinEnded
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan
+from bot.lab.sandbox.faults import NO_FAULTS, FaultSchedule
 from bot.lab.sandbox.journal import Requested
 from bot.record.payload import Done
 from tests.replica.harness import ReplicaHarness, build_test_policy
@@ -16,7 +16,7 @@ pytestmark = pytest.mark.slow
 PLAN, ECO, CHANGE = "WAZAA#29", "ECOYSTEM#236", "WAZAA#30"
 
 
-def linked(plan: FaultPlan = NO_FAULTS, **changes: object) -> ReplicaHarness:
+def linked(plan: FaultSchedule = NO_FAULTS, **changes: object) -> ReplicaHarness:
     """One link at the plan, and so a roll-up there."""
     harness = ReplicaHarness(SimulationSettings(), plan, policy=build_test_policy(**changes))
     harness.run_until_idle()
@@ -91,7 +91,7 @@ def test_comment_pinned_by_a_person_instead_of_the_rollup_stays_pinned() -> None
 
 
 def test_github_without_pin_support_is_asked_once_per_rollup_and_logs_one_warning() -> None:
-    without = FaultPlan(natives_missing=True)
+    without = FaultSchedule(natives_missing=True)
     harness = linked(without, master_issues=["gerivdb/WAZAA#29", "gerivdb/ECOYSTEM#236"])
     says(harness, "Uses DevTools#162", ECO)
     says(harness, "Uses DevTools#162")

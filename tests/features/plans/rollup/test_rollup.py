@@ -12,7 +12,7 @@ from bot.features.plans.rollup import layout as rollup
 from bot.github.writes.marker import append_marker, build_kept_comment_marker, find_marker, hash_text, strip_marker
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import Effect
-from bot.lab.sandbox.faults import FaultPlan, Rule, TimeoutAfter
+from bot.lab.sandbox.faults import FaultSchedule, Rule, TimeoutAfter
 from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.orchestrator.say import mermaid, replies
 from bot.orchestrator.say.audience import Audience
@@ -175,7 +175,7 @@ def test_rollup_shows_its_last_change_date_and_is_not_edited_only_for_a_new_date
 def test_rollup_change_date_is_kept_after_a_timed_out_edit() -> None:
     harness = ReplicaHarness()
     harness.run_until_idle()
-    lost = FaultPlan((Rule(TimeoutAfter(), "PATCH", "/comments/"),))
+    lost = FaultSchedule((Rule(TimeoutAfter(), "PATCH", "/comments/"),))
     for body in ("- [ ] Write it down", "- [x] Write it down", "Soon.\n\n- [x] Write it down"):
         harness.world.faults = lost
         harness.act(acts.EditIssue("anna", parse_issue_name("WAZAA#29").repo, 29, body=body))

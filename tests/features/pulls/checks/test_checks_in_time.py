@@ -12,7 +12,7 @@ import pytest
 
 from bot.basics.vocabulary import HOUR, IssueRef, RepoName
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.lab.sandbox.model.records import Issue
 from bot.lab.sandbox.stage import Names, play
 from bot.lab.sandbox.stories.seed import Identity, seed
@@ -197,7 +197,7 @@ def test_failed_check_write_is_retried_when_github_cannot_list_the_commit_yet() 
     harness.wait(PAUSE)
     (pull,) = (issue for issue in index_issues_by_name(harness.world).values() if issue.title == "Pushed later")
     failing = (Rule(ErrorStatus(502), path="check-runs$"), Rule(ErrorStatus(422), "GET", "check-runs$"))
-    harness.world.faults = FaultPlan(failing)
+    harness.world.faults = FaultSchedule(failing)
 
     harness.act(acts.Push("anna", RepoName("gerivdb", "WAZAA"), pull.at.number))
     harness.wait(HOUR)
@@ -228,7 +228,7 @@ def test_merge_soon_after_a_repeated_write_of_its_check_parks_nothing() -> None:
     harness = ReplicaHarness(policy=build_test_policy(checks="gate"))
     repo = RepoName("gerivdb", "WAZAA")
     harness.run_until_idle()
-    harness.world.faults = FaultPlan((Rule(ErrorStatus(502), "POST", "/check-runs"),))
+    harness.world.faults = FaultSchedule((Rule(ErrorStatus(502), "POST", "/check-runs"),))
     harness.act(acts.Push("tom", repo, 30))
     harness.wait(PAUSE)
     assert any(pending.settle_at for pending in harness.state.outbox.values())

@@ -7,7 +7,7 @@ import pytest
 from bot.basics.vocabulary import Duration, RepoName, Visibility
 from bot.github.writes.commit_status import CommitStatus
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import Fault, FaultPlan, LateWrite, Rule, TimeoutAfter, TimeoutBefore
+from bot.lab.sandbox.faults import Fault, FaultSchedule, LateWrite, Rule, TimeoutAfter, TimeoutBefore
 from bot.lab.sandbox.model.merging import missing_on
 from tests.features.upkeep.polling.harness import PollingHarness
 from tests.replica.harness import build_test_policy
@@ -86,7 +86,7 @@ def test_commit_status_is_written_only_for_changed_content_or_a_new_commit() -> 
 def test_commit_status_is_written_exactly_once_after_a_timeout(fault: Fault) -> None:
     harness = build_waiting_pull("gate")
     before = len(list_written_statuses(harness))
-    harness.world.faults = FaultPlan((Rule(fault, "POST", "/statuses/"),))
+    harness.world.faults = FaultSchedule((Rule(fault, "POST", "/statuses/"),))
     harness.act(acts.CloseIssue("anna", FLUENCE, 20))
     assert [state for state, *_ in list_written_statuses(harness.catch_up())[before:]] == ["success"]
 
@@ -95,7 +95,7 @@ def test_commit_status_is_written_exactly_once_after_a_timeout(fault: Fault) -> 
 def test_delayed_success_status_is_overwritten_when_the_dependency_was_reopened() -> None:
     harness = build_waiting_pull("gate")
     before = len(list_written_statuses(harness))
-    harness.world.faults = FaultPlan((Rule(LateWrite(Duration(30_000)), "POST", "/statuses/"),))
+    harness.world.faults = FaultSchedule((Rule(LateWrite(Duration(30_000)), "POST", "/statuses/"),))
     harness.act(acts.CloseIssue("anna", FLUENCE, 20))
     while len(list_written_statuses(harness)) == before:
         harness.wait(1_000)

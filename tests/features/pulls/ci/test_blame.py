@@ -6,7 +6,7 @@ import pytest
 
 from bot.basics.vocabulary import HOUR, Language, RepoName
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan
+from bot.lab.sandbox.faults import NO_FAULTS, FaultSchedule
 from bot.lab.sandbox.model.check_records import NEVER_STARTED, WHY_UNSTARTED
 from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
 from bot.runner_api.agent_tools import Claim, Done
@@ -28,7 +28,7 @@ REPORTS = [acts.EndWorkflow, acts.EndCheck, acts.SetStatus]
 class PolledShift(RepairHarness):
     """It polls with the token of ``anna``."""
 
-    def __init__(self, plan: FaultPlan = NO_FAULTS) -> None:
+    def __init__(self, plan: FaultSchedule = NO_FAULTS) -> None:
         store = build_seeded_store()
         tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
         super().__init__(

@@ -2,7 +2,7 @@
 
 from bot.basics.vocabulary import RepoName
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from tests.features.pulls.merging.desk import MergeHarness, build_store
 from tests.replica.harness import ECOSYSTEM
 
@@ -28,4 +28,4 @@ class WideHarness(MergeHarness):
         return super().read_last_comment(item).replace("\\", "")
 
     def fail(self, path, method="*"):
-        self.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), method, path, times=10**6),))
+        self.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(502), method, path, times=10**6),))

@@ -13,7 +13,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import By
 from bot.lab.sandbox.changes.code import merge_base_into_branch
 from bot.lab.sandbox.direct import Port
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, LateWrite, Rule, TimeoutAfter
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, LateWrite, Rule, TimeoutAfter
 from bot.lab.sandbox.model.commits import Draft, commit
 from bot.lab.sandbox.model.records import Ref, Stamp
 from bot.lab.sandbox.model.tree import Entry, Mode
@@ -73,7 +73,7 @@ def test_updated_branch_waits_for_new_checks_and_keeps_its_request_for_changes()
 
 
 def disturb_update(desk, fault, times=1):
-    desk.world.faults = FaultPlan(rules=(Rule(fault, "PUT", "/update-branch$", times=times),))
+    desk.world.faults = FaultSchedule(rules=(Rule(fault, "PUT", "/update-branch$", times=times),))
 
 
 def test_update_that_arrives_after_a_cancellation_answers_no_request_for_changes():

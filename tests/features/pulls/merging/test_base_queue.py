@@ -6,7 +6,7 @@ from bot.basics.vocabulary import HOUR, IssueId
 from bot.features.pulls.merging.guards.base_queue import judge_queue
 from bot.features.pulls.merging.request.candidate import UpdateBranch
 from bot.state.feature_tables.merge_tests import MERGE_TESTS, MergeTest, MergeTestOutcome
-from bot.state.feature_tables.merges import MergeStage, MergeTestPlan
+from bot.state.feature_tables.merges import AnnouncedMergeTest, MergeStage
 from tests.features.pulls.merging.canned_harness import CannedDesk, pin
 from tests.features.pulls.merging.judge_harness import APP, LIB, NOW, REQUEST_ENTRY, list_rows, wait
 
@@ -22,7 +22,11 @@ AHEAD = {
     "its checks run": (pin(EARLIER, note=wait("checks-running").note), 0, True),
     "waits for a person": (pin(EARLIER, note=wait("work-removed").note), 0, False),
     "is tested": (pin(EARLIER, note=TEST_DUE.note), 0, True),
-    "is tested by another profile": (pin(EARLIER, note=TEST_DUE.note, test_plan=MergeTestPlan("other")), 0, False),
+    "is tested by another profile": (
+        pin(EARLIER, note=TEST_DUE.note, announced_test=AnnouncedMergeTest("other")),
+        0,
+        False,
+    ),
     "its check may come": (pin(EARLIER, note=wait("checks-missing").note), 59_999, True),
     "its check is overdue": (pin(EARLIER, note=wait("checks-missing").note), 60_000, False),
     "another of its checks runs": (pin(EARLIER, note=wait("checks-missing", running_checks=("a",)).note), 60_000, True),

@@ -10,7 +10,7 @@ from bot.basics.vocabulary import HOUR, Language
 from bot.cli.plans.review import show_review
 from bot.features.pulls.merging.request.arguments import CheckSummary, JudgeChecks, ListMerge
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.lab.sandbox.journal import Requested
 from bot.record.plain import from_plain
 from bot.state.feature_tables.merges import MERGE_REQUESTS
@@ -153,7 +153,7 @@ def test_merge_repairs_and_reviews_agree_on_the_checks_of_a_commit(name, polls, 
     story = STORIES[name]
     desk = MergeHarness(polls=polls, draft=story.is_draft)
     if story.hides_check_runs:
-        desk.world.faults = FaultPlan(rules=(Rule(ErrorStatus(404), "GET", "/check-runs$", times=10_000),))
+        desk.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(404), "GET", "/check-runs$", times=10_000),))
     for act in story.acts:
         desk.act(act)
         desk.wait(2_000)

@@ -5,7 +5,7 @@ import pytest
 from bot.features.pulls.merging.guards.check_guard import CHECKS_GRACE_PERIOD
 from bot.features.pulls.merging.request.arguments import RequestMerge
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from tests.features.pulls.merging.desk import FIRST, MergeHarness
 from tests.replica.harness import parse_issue_name
 
@@ -63,7 +63,7 @@ def check_head(desk):
 
 
 def hide_check_runs(desk):
-    desk.world.faults = FaultPlan(rules=(Rule(ErrorStatus(404), "GET", "/check-runs", times=10_000),))
+    desk.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(404), "GET", "/check-runs", times=10_000),))
 
 
 @pytest.mark.parametrize(

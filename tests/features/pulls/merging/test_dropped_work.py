@@ -8,7 +8,7 @@ from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge
 from bot.github.own.agent_mark import render_agent_mark
 from bot.github.writes.marker import hash_text
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.runner_api.drops import DropIssue
 from bot.work.endings import is_dropped
 from tests.features.pulls.merging.desk import FIRST, PULLS, SECOND, THIRD, MergeHarness
@@ -87,7 +87,7 @@ def test_drop_of_merged_work_a_plan_or_a_pull_request_is_refused():
 
 def test_pull_request_is_left_out_while_github_fails_to_close_its_dropped_issue():
     desk = MergeHarness()
-    desk.world.faults = FaultPlan(rules=(Rule(ErrorStatus(502), "PATCH", "/issues/", times=1_000),))
+    desk.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(502), "PATCH", "/issues/", times=1_000),))
     desk.ask(DropIssue(desk.issues[0], confirm=True))
 
     assert desk.list_shown(FIRST) == ()
@@ -135,6 +135,6 @@ def test_merge_reads_no_issue_of_a_pull_request_singly():
     desk = MergeHarness()
     issue = parse_issue_name(desk.issues[0])
     failure = Rule(ErrorStatus(502), "GET", f"{issue.repo}/issues/{issue.number}$", times=1_000)
-    desk.world.faults = FaultPlan(rules=(failure,))
+    desk.world.faults = FaultSchedule(rules=(failure,))
     desk.merge(FIRST)
     assert desk.list_merged() == [FIRST]

@@ -13,7 +13,7 @@ from bot.record.policy import BaseBranch, Policy
 from bot.record.snapshots import Branches
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.merge_tests import MERGE_TESTS, MergedFiles, MergeTest, MergeTestOutcome
-from bot.state.feature_tables.merges import LibraryPin, MergeTestPlan
+from bot.state.feature_tables.merges import AnnouncedMergeTest, LibraryPin
 from bot.state.feature_tables.pin_rehearsals import is_rehearsal_due
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests, UsedStandIn
 from bot.state.feature_tables.repairs import REPAIRS, RepairState, Request
@@ -73,7 +73,7 @@ def test_pins_are_tried_again_once_the_library_goes_into_another_branch_with_the
     give_library_a_base(unrequested, into)
     library = pin(LIB, base=into, is_for_other_base=into == "develop")
     pins = (LibraryPin(LIB.repo, "uv", "lib", PinKind.COMMIT),)
-    requested = CannedDesk(library, pin(APP, pins=pins, test_plan=MergeTestPlan("kilo")))
+    requested = CannedDesk(library, pin(APP, pins=pins, announced_test=AnnouncedMergeTest("kilo")))
     requested.link(APP, LIB)
     requested.put(MERGE_TESTS, APP, (test,))
     give_library_a_base(requested, into)

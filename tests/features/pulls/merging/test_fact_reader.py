@@ -29,7 +29,7 @@ from bot.record.policy import Policy
 from bot.record.snapshots import Actor, Branches
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth, BranchObservation, Landing
-from bot.state.feature_tables.merges import LibraryPin, MergeCause, MergeStage, MergeTestPlan
+from bot.state.feature_tables.merges import AnnouncedMergeTest, LibraryPin, MergeCause, MergeStage
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PinObstacle, PullTests, UsedStandIn
 from bot.state.feature_tables.removed_work import REMOVED_WORK, RemovedWork
 from bot.state.feature_tables.repairs import REPAIRS, RepairState, Request
@@ -414,7 +414,7 @@ def test_new_head_is_covered_only_if_it_is_the_announced_merge_of_the_base(may_u
 @pytest.mark.parametrize(("tips", "is_due"), [(("s",), False), (("moved",), True), (("s", "moved"), True)])
 def test_sibling_that_moves_up_to_the_last_look_makes_a_test_due(tips, is_due):
     desk = CannedDesk(
-        pin(test_plan=MergeTestPlan("kilo")), answers={"site/branches/main": tuple(map(show_branch, tips))}
+        pin(announced_test=AnnouncedMergeTest("kilo")), answers={"site/branches/main": tuple(map(show_branch, tips))}
     )
     desk.put(PULL_TESTS, LIB, PullTests((CommitResult(HEAD, TIP, "kilo", siblings=((SITE.repo, "s"),)),)))
     next_move = desk.judge()

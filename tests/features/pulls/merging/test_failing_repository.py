@@ -7,7 +7,7 @@ from bot.basics.vocabulary import RepoName
 from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge
 from bot.github.limits import MINUTE
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan
+from bot.lab.sandbox.faults import FaultSchedule
 from tests.features.pulls.merging.desk import FIRST, PULLS, SECOND
 from tests.features.pulls.merging.many_harness import WideHarness
 
@@ -76,7 +76,7 @@ def test_outage_of_all_repositories_stops_no_merge(path):
     request_merge(desk)
     desk.fail(path)
     desk.wait(12 * MINUTE)
-    desk.world.faults = FaultPlan()
+    desk.world.faults = FaultSchedule()
     desk.wait(15 * MINUTE)
     assert {*desk.list_merged()} == {*PULLS, *desk.free}
 

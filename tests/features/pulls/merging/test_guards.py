@@ -11,7 +11,7 @@ from bot.features.pulls.merging.request.facts import REQUEST_LIFETIME
 from bot.features.pulls.merging.workers import worker
 from bot.features.pulls.merging.workers.write import list_pending_merges
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule, TimeoutBefore
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule, TimeoutBefore
 from bot.lab.sandbox.journal import Requested
 from bot.record.payload import Received
 from bot.state.check_judge import CheckOutcome, classify_conclusion
@@ -74,7 +74,7 @@ def test_one_check_that_did_not_pass_stops_a_merge_although_another_passed(repor
 
 def test_failed_status_that_ecos_may_not_read_holds_up_the_merge():
     desk = MergeHarness()
-    desk.world.faults = FaultPlan(rules=(Rule(ErrorStatus(404), "GET", "/status$", times=1_000),))
+    desk.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(404), "GET", "/status$", times=1_000),))
     desk.end_checks(FIRST)
     desk.end_status(FIRST, state="failure")
     desk.merge(FIRST)
@@ -158,7 +158,7 @@ def test_pin_that_a_runner_reports_and_pushes_during_a_look_does_not_stop_the_me
 
 
 def test_merge_that_github_refuses_stops_the_merges_that_depend_on_it():
-    desk = MergeHarness(plan=FaultPlan(rules=(Rule(ErrorStatus(405), "PUT", "/merge"),)))
+    desk = MergeHarness(plan=FaultSchedule(rules=(Rule(ErrorStatus(405), "PUT", "/merge"),)))
     desk.merge()
     assert desk.list_stages() == ["refused", "dependency", "dependency"]
 
@@ -176,7 +176,7 @@ def test_base_that_moves_during_the_write_is_judged_again(monkeypatch):
 
 
 def test_retry_of_a_merge_does_not_outlive_the_request_that_overrode_its_checks():
-    desk = MergeHarness(plan=FaultPlan(rules=(Rule(TimeoutBefore(), "PUT", "/merge"),)))
+    desk = MergeHarness(plan=FaultSchedule(rules=(Rule(TimeoutBefore(), "PUT", "/merge"),)))
     fail_checks(desk)
     desk.ask(RequestMerge(FIRST, desk.list_shown(FIRST), despite_checks=True))
     wait_for_merge_call(desk)

@@ -7,7 +7,7 @@ from bot.features.oversight.awareness.needs import NeedKind, describe_entry
 from bot.features.oversight.awareness.news.events import list_events
 from bot.features.pulls.merging.request.arguments import RequestMerge
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, LateWrite, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, LateWrite, Rule
 from bot.state.feature_tables.landings import LANDINGS
 from bot.work.landings import has_harmful_landing
 from tests.dashboard.visitor import Visitor
@@ -120,7 +120,7 @@ def test_unexpected_failure_after_the_only_merge_needs_the_person():
 
 @pytest.mark.parametrize("way_on", ["push", pytest.param("check", marks=pytest.mark.long)])
 def test_push_just_before_a_merge_without_an_answer_is_reported_and_holds_dependents(way_on):
-    faults = FaultPlan(rules=(Rule(LateWrite(12_000), "PUT", "/merge"),))
+    faults = FaultSchedule(rules=(Rule(LateWrite(12_000), "PUT", "/merge"),))
     desk = MergeHarness(plan=faults)
     desk.ask(RequestMerge(desk.plan, desk.list_shown()))
     wait_for_merge_call(desk)
@@ -143,7 +143,7 @@ def test_push_just_before_a_merge_without_an_answer_is_reported_and_holds_depend
 
 @pytest.mark.long
 def test_report_of_the_only_merge_says_that_a_push_came_first():
-    desk = MergeHarness(plan=FaultPlan(rules=(Rule(LateWrite(12_000), "PUT", "/merge"),)))
+    desk = MergeHarness(plan=FaultSchedule(rules=(Rule(LateWrite(12_000), "PUT", "/merge"),)))
     desk.ask(RequestMerge(FIRST, desk.list_shown(FIRST)))
     wait_for_merge_call(desk)
     push_to_main(desk, FIRST)
@@ -152,7 +152,7 @@ def test_report_of_the_only_merge_says_that_a_push_came_first():
 
 
 def test_push_before_a_merge_is_reported_although_the_request_was_repeated_meanwhile():
-    desk = MergeHarness(plan=FaultPlan(rules=(Rule(LateWrite(12_000), "PUT", "/merge"),)))
+    desk = MergeHarness(plan=FaultSchedule(rules=(Rule(LateWrite(12_000), "PUT", "/merge"),)))
     request = RequestMerge(FIRST, desk.list_shown(FIRST))
     desk.ask(request)
     wait_for_merge_call(desk)
@@ -163,7 +163,7 @@ def test_push_before_a_merge_is_reported_although_the_request_was_repeated_meanw
 
 
 def test_dependent_waits_while_github_does_not_show_the_new_main():
-    desk = MergeHarness(plan=FaultPlan(rules=(Rule(ErrorStatus(404), "GET", "/commits(/[^/]+)?$", 1_000),)))
+    desk = MergeHarness(plan=FaultSchedule(rules=(Rule(ErrorStatus(404), "GET", "/commits(/[^/]+)?$", 1_000),)))
     merge_library(desk)
     desk.wait(60_000)
     assert desk.list_merged() == [FIRST]

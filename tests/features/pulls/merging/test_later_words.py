@@ -12,7 +12,7 @@ from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.features.pulls.merging.workers.write import is_merge_under_way
 from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.state.feature_tables.repairs import REPAIRS, get_repair_state
 from tests.features.agents.runs.joint_harness import JointHarness
 from tests.features.pulls.merging.desk import FIRST, MergeHarness, build_store
@@ -308,6 +308,6 @@ def test_authors_sentence_that_has_become_a_dependency_needs_no_answer(writer, w
 
 
 def test_list_is_not_made_while_github_does_not_show_the_reviews():
-    desk = MergeHarness(plan=FaultPlan(rules=(Rule(ErrorStatus(502), "GET", "/reviews$", 1_000),)))
+    desk = MergeHarness(plan=FaultSchedule(rules=(Rule(ErrorStatus(502), "GET", "/reviews$", 1_000),)))
     with pytest.raises(Outage, match="does not list the comments"):
         desk.ask(ListMerge(FIRST))

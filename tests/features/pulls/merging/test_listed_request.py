@@ -144,7 +144,7 @@ def test_pull_request_has_dropped_work_until_that_is_reverted(rows, issues):
 def test_announced_test_holds_although_its_runner_has_left():
     desk = make_plan((AGENTS, "coder", Agent("coder")))
     [requested] = request(desk, ShownPull("acme/lib#9", HEAD, "main", tester="coder")).pulls
-    assert requested.test_plan.profile == "coder"
+    assert requested.announced_test.profile == "coder"
 
 
 def test_command_without_ci_asks_for_the_plan_again_and_repeats_no_option_that_skips_a_test():

@@ -10,7 +10,7 @@ from bot.features.pulls.merging.replies import MergeAccepted
 from bot.features.pulls.merging.request.arguments import MergeList, MergeListRow
 from bot.record.codec import to_bytes
 from bot.record.entry import MAX_ENTRY_BYTES
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeTestPlan, RequestedPull
+from bot.state.feature_tables.merges import MERGE_REQUESTS, AnnouncedMergeTest, RequestedPull
 from tests.features.pulls.merging.desk import MergeHarness
 
 
@@ -26,8 +26,8 @@ def test_sentence_about_four_pull_requests_is_printed_once():
 
 
 def test_decision_on_a_comment_has_room_for_three_lists_of_200_pull_requests():
-    test_plan = MergeTestPlan("coder", commands_digest="d" * 64)
-    requested = RequestedPull(IssueId(10**9, 1_000), "a" * 40, "main", test_plan=test_plan)
+    announced_test = AnnouncedMergeTest("coder", commands_digest="d" * 64)
+    requested = RequestedPull(IssueId(10**9, 1_000), "a" * 40, "main", announced_test=announced_test)
     assert 3 * len(to_bytes(MergeAccepted((requested,) * 200))) < MAX_ENTRY_BYTES * 3 // 4
 
 

@@ -5,7 +5,7 @@ import pytest
 from bot.features.oversight.awareness.next_step.thread import render_step_in_thread
 from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.say.audience import Audience
 from tests.features.pulls.merging.desk import FIRST, SECOND, THIRD, MergeHarness
@@ -120,7 +120,7 @@ def test_stack_and_queue_stop_nothing_in_the_views_while_merging_is_off():
 )
 def test_refusal_that_nothing_foretold_sends_the_person_to_github(status, message, reason):
     desk = MergeHarness()
-    desk.world.faults = FaultPlan(rules=(Rule(ErrorStatus(status, message=message), "PUT", "/merge$", times=100),))
+    desk.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(status, message=message), "PUT", "/merge$", times=100),))
 
     desk.merge(FIRST)
     desk.settle()

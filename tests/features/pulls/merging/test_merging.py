@@ -13,7 +13,7 @@ from bot.features.pulls.merging.operations import LIST_OPERATION, REQUEST_OPERAT
 from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge
 from bot.github import ci
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, LateWrite, Rule, TimeoutAfter, TimeoutBefore
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, LateWrite, Rule, TimeoutAfter, TimeoutBefore
 from bot.lab.sandbox.journal import Requested
 from bot.record.payload import PolicyAdopted
 from tests.dashboard.visitor import Visitor
@@ -181,7 +181,7 @@ def test_each_list_names_the_method_that_replaces_a_forbidden_one():
 
 @pytest.mark.parametrize("fault", [TimeoutAfter(), TimeoutBefore(), LateWrite(12_000)])
 def test_timed_out_merge_call_is_retried_only_if_it_did_not_take_effect(fault):
-    desk = MergeHarness(plan=FaultPlan(rules=(Rule(fault, "PUT", "/merge"),)))
+    desk = MergeHarness(plan=FaultSchedule(rules=(Rule(fault, "PUT", "/merge"),)))
     desk.merge()
     assert desk.list_stages() == ["merged"] * 3
     sent = {e.number for e in desk.world.journal if isinstance(e, Requested) and e.method == "PUT"}
@@ -193,7 +193,7 @@ def test_timed_out_merge_call_is_retried_only_if_it_did_not_take_effect(fault):
 @pytest.mark.parametrize("fault", [ErrorStatus(502), TimeoutAfter(), LateWrite(12_000)])
 @pytest.mark.parametrize("steps", range(0, 60, 3))
 def test_pull_requests_are_merged_once_and_in_order_despite_a_crash_at_any_step(fault, steps):
-    desk = MergeHarness(draft=True, plan=FaultPlan(rules=(Rule(fault, "PUT", "/merge"),)))
+    desk = MergeHarness(draft=True, plan=FaultSchedule(rules=(Rule(fault, "PUT", "/merge"),)))
     desk.ask(RequestMerge(desk.plan, desk.list_shown()))
     for _ in range(steps):
         desk.step()

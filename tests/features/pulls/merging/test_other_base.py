@@ -20,7 +20,7 @@ from bot.record.snapshots import Branches, hash_branch_name
 from bot.runner_api.agent_tools import Claim, Done
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.merge_tests import MergedFiles, MergeTest, MergeTestOutcome, MissedBase
-from bot.state.feature_tables.merges import LibraryPin, MergeTestPlan
+from bot.state.feature_tables.merges import AnnouncedMergeTest, LibraryPin
 from bot.state.feature_tables.uses import MANIFEST_SUMMARIES, ManifestSummary, Use
 from tests.features.pulls.merging.canned_harness import HEAD, NEW, TIP, CannedDesk, pin, show_branch, show_pull
 from tests.features.pulls.merging.desk import FIRST, PULLS, SECOND, MergeHarness
@@ -283,7 +283,7 @@ def test_dependent_is_tested_with_a_change_only_if_it_will_have_that_after_the_m
     into, head, pins, uses, gets_change
 ):
     library = pin(LIB, base=into, is_for_other_base=into == "develop")
-    desk = make_desk(library, pin(APP, pins=pins, test_plan=MergeTestPlan("tester")))
+    desk = make_desk(library, pin(APP, pins=pins, announced_test=AnnouncedMergeTest("tester")))
     desk.link(APP, LIB)
     desk.put(BRANCHES, LIB, Branches.from_names(None if into == "main" else into, head, 0))
     desk.put(MANIFEST_SUMMARIES, APP.repo, ManifestSummary(uses=uses))

@@ -22,7 +22,7 @@ from bot.state.feature_tables.merge_tests import (
     MergeTestOutcome,
     UncheckedCommand,
 )
-from bot.state.feature_tables.merges import LibraryPin, MergeTestPlan, OutsideUser, UntestedReason
+from bot.state.feature_tables.merges import AnnouncedMergeTest, LibraryPin, OutsideUser, UntestedReason
 from bot.state.feature_tables.uses import MANIFEST_SUMMARIES, ManifestSummary, Use
 from tests.features.pulls.merging.canned_harness import HEAD, NAMES, NEW, TIP, CannedDesk, pin
 from tests.features.pulls.merging.judge_harness import APP, LIB, OTHER, REQUEST_ENTRY, SITE
@@ -84,10 +84,10 @@ def test_follower_is_tested_only_with_a_command_and_with_code_that_may_run_there
     untested = (replace(FOLLOWER, tester=""),)
 
     assert list_users(desk) == (FOLLOWER,)
-    assert list_users(desk, pin(test_plan=MergeTestPlan("coder")), registrations=()) == (FOLLOWER,)
+    assert list_users(desk, pin(announced_test=AnnouncedMergeTest("coder")), registrations=()) == (FOLLOWER,)
     assert list_users(desk, registrations=[replace(REGISTRATION, patterns=())]) == untested
     assert list_users(desk, registrations=[replace(REGISTRATION, is_remote=True)]) == untested
-    assert list_users(desk, pin(test_plan=MergeTestPlan(untested=UntestedReason.UNTRUSTED))) == untested
+    assert list_users(desk, pin(announced_test=AnnouncedMergeTest(untested=UntestedReason.UNTRUSTED))) == untested
     change_repository(desk, LIB, visibility=Visibility.PRIVATE)
     assert list_users(desk) == untested
 

@@ -13,7 +13,7 @@ from bot.dashboard.web import Dashboard
 from bot.features.pulls.merging.predicting.listing import fetch_merge_listing
 from bot.features.pulls.merging.request.arguments import RequestMerge, ShownPull
 from bot.features.pulls.merging.request.check_waivers import format_command_without_ci
-from bot.features.pulls.merging.request.pin_choice import plan_pins
+from bot.features.pulls.merging.request.pin_choice import decide_pins
 from bot.features.pulls.merging.tools.service import ListOutdated, describe_merge, request_merge
 from bot.lab.sandbox import acts
 from bot.record.fact import RepositoryObserved
@@ -48,8 +48,11 @@ WAITS = {
 def test_pull_request_waits_for_its_pins_if_it_must_or_is_asked_to(rehearsal, more, waits):
     state = CannedDesk().state
     pulls = [pin(LIB), pin(APP, pins=(store_rehearsal(state, rehearsal, **more),))]
-    assert [(row.rehearsal, row.awaits_pins) for row in plan_pins(pulls, state)] == [(None, False), (rehearsal, waits)]
-    assert [row.awaits_pins for row in plan_pins(pulls, state, wait_for_pins=True)] == [False, True]
+    assert [(row.rehearsal, row.awaits_pins) for row in decide_pins(pulls, state)] == [
+        (None, False),
+        (rehearsal, waits),
+    ]
+    assert [row.awaits_pins for row in decide_pins(pulls, state, wait_for_pins=True)] == [False, True]
 
 
 SPREADS = {
@@ -66,7 +69,7 @@ def test_waiting_spreads_over_what_was_tried_together(rehearsals, waiting):
         pin(pull, pins=(store_rehearsal(state, rehearsal, pull),), dependents=(SITE, OTHER) if pull == APP else ())
         for pull, rehearsal in zip((APP, SITE, OTHER), rehearsals, strict=True)
     ]
-    assert {row.pull for row in plan_pins(pulls, state) if row.awaits_pins} == waiting
+    assert {row.pull for row in decide_pins(pulls, state) if row.awaits_pins} == waiting
 
 
 def request_after_new_rehearsal(shown_rehearsal, new_rehearsal, *, is_old_client=False):

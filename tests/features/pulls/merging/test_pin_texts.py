@@ -13,7 +13,7 @@ from bot.features.pulls.merging.pins.pin_texts import announce_pins, describe_pi
 from bot.features.pulls.merging.pins.rehearsal_texts import PinReader, list_pin_side_effects
 from bot.features.pulls.merging.predicting.listing import MergeListing
 from bot.features.pulls.merging.replies import MESSAGE_RENDERERS, MergeAccepted, MergeFinished
-from bot.features.pulls.merging.request.pin_choice import plan_pins
+from bot.features.pulls.merging.request.pin_choice import decide_pins
 from bot.features.pulls.merging.tools.service import describe_merge
 from bot.record.fact import RepositoryObserved
 from bot.record.pins import KeptPin, PackageChange, PinRehearsal
@@ -56,7 +56,7 @@ FATES = {
 
 
 def plan(desk, rehearsal, **more):
-    return plan_pins([pin(APP, pins=(store_rehearsal(desk.state, rehearsal, **more),))], desk.state)[0]
+    return decide_pins([pin(APP, pins=(store_rehearsal(desk.state, rehearsal, **more),))], desk.state)[0]
 
 
 def render_comment(desk, message):

@@ -5,7 +5,7 @@ import pytest
 from bot.features.pulls.merging.landings.landing_inspection import MAX_WAIT_FOR_START
 from bot.features.pulls.merging.request.arguments import JudgeChecks, ListMerge, RequestMerge
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.lab.sandbox.model.retention import delete_checks_until
 from tests.features.pulls.merging.desk import FIRST, PULLS, SECOND, MergeHarness
 from tests.features.pulls.merging.merging_harness import list_notes, wait_for_merge_call
@@ -105,7 +105,7 @@ def turn_actions_off(desk):
 
 
 def hide_actions(desk):
-    desk.world.faults = FaultPlan(rules=(Rule(ErrorStatus(404), "GET", "/actions/", times=10_000),))
+    desk.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(404), "GET", "/actions/", times=10_000),))
 
 
 def delete_workflow(desk):

@@ -9,7 +9,7 @@ from bot.basics.errors import Outage, UserMistake
 from bot.features.pulls.merging.request.arguments import RequestMerge
 from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rates, Rule, TimeoutAfter, TimeoutBefore
+from bot.lab.sandbox.faults import FaultSchedule, LateWrite, Rates, Rule, TimeoutAfter, TimeoutBefore
 from bot.lab.sandbox.journal import Requested
 from tests.choice import mark_long_except
 from tests.features.pulls.merging.desk import PULLS, GroupMergeHarness, MergeHarness, build_store
@@ -42,7 +42,7 @@ class Story:
             draft=dice.random() < 0.5,
             seed=seed,
             store=build_store(admins_pass=True),
-            plan=FaultPlan(rules=tuple(faults), rates=rates, seed=seed),
+            plan=FaultSchedule(rules=tuple(faults), rates=rates, seed=seed),
         )
         self.consents, self.retargeted, self.failed = [], {}, {}
         self.racing = None

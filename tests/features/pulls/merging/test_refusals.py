@@ -3,7 +3,7 @@
 import pytest
 
 from bot.features.pulls.merging.request.arguments import ListMerge
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from tests.features.pulls.merging.desk import FIRST, MergeHarness
 
 pytestmark = pytest.mark.slow
@@ -18,7 +18,7 @@ PASSING_REFUSALS = [
 
 def merge_against(call, refusal, times):
     desk = MergeHarness(draft=True)
-    desk.world.faults = FaultPlan(rules=(Rule(refusal, *call, times=times),))
+    desk.world.faults = FaultSchedule(rules=(Rule(refusal, *call, times=times),))
     desk.merge(FIRST)
     (row,) = desk.ask(ListMerge(FIRST, only_request=True)).request
     return desk, row

@@ -198,7 +198,7 @@ def test_list_that_did_not_name_a_gap_of_the_test_is_outdated():
     result = CommitResult(HEAD, TIP, "kilo", unchecked_commands=(UncheckedCommand("lint", "words"),))
     desk.put(PULL_TESTS, LIB, PullTests((result,)))
     desk.state.policy = Policy(merge=True, agents=(Agent("kilo"),))
-    assert confirm(desk, replace(SHOWN, tester="kilo", gap="lint")).pulls[0].test_plan.profile == "kilo"
+    assert confirm(desk, replace(SHOWN, tester="kilo", gap="lint")).pulls[0].announced_test.profile == "kilo"
     with pytest.raises(UserMistake, match="has changed"):
         confirm(desk, replace(SHOWN, tester="kilo", gap=""))
 

@@ -127,7 +127,7 @@ def test_plan_lists_no_outsider_and_only_a_writers_own_branch_is_tested_or_updat
 def test_list_pins_what_github_shows(shown, requested):
     desk = CannedDesk(answers={"lib/pulls/9": shown})
     (listed,) = asyncio.run(fetch_merge_listing(LIB, desk.audience, desk.send)).build_requested_pulls(desk.state)
-    assert replace(listed, test_plan=requested.test_plan) == requested
+    assert replace(listed, announced_test=requested.announced_test) == requested
 
 
 @pytest.mark.parametrize(

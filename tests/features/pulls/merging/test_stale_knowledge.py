@@ -8,7 +8,7 @@ from bot.basics.vocabulary import HOUR, RepoName
 from bot.features.pulls.merging.guards.check_guard import CHECKS_GRACE_PERIOD
 from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, Rule, TimeoutAfter, TimeoutBefore
+from bot.lab.sandbox.faults import FaultSchedule, Rule, TimeoutAfter, TimeoutBefore
 from bot.lab.sandbox.journal import Requested
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.state.feature_tables.standing_back import is_standing_back
@@ -45,7 +45,7 @@ def test_dependency_manually_merged_into_another_branch_still_blocks_the_merge()
 
 def start_with_lost_merge():
     """Return a desk whose first merge did not reach GitHub, and waits to be repeated."""
-    desk = MergeHarness(polls=True, plan=FaultPlan(rules=(Rule(TimeoutBefore(), "PUT", "/merge"),)))
+    desk = MergeHarness(polls=True, plan=FaultSchedule(rules=(Rule(TimeoutBefore(), "PUT", "/merge"),)))
     desk.ask(RequestMerge(desk.plan, desk.list_shown()))
     while not any(isinstance(e, Requested) and e.method == "PUT" for e in desk.world.journal):
         desk.wait(1_000)
@@ -76,7 +76,7 @@ def test_merge_retry_after_a_sleep_honours_a_cancellation_written_meanwhile():
 
 
 def test_retry_of_a_merge_honours_a_cancellation_that_came_between_its_tries():
-    desk = MergeHarness(plan=FaultPlan(rules=(Rule(TimeoutBefore(), "PUT", "/merge"),)))
+    desk = MergeHarness(plan=FaultSchedule(rules=(Rule(TimeoutBefore(), "PUT", "/merge"),)))
     desk.ask(RequestMerge(FIRST, desk.list_shown(FIRST)))
     wait_for_merge_call(desk)
     desk.ask(RequestMerge(FIRST, cancel=True))
@@ -85,7 +85,7 @@ def test_retry_of_a_merge_honours_a_cancellation_that_came_between_its_tries():
 
 
 def test_draft_is_marked_ready_after_a_sleep_made_the_first_try_too_old():
-    faults = FaultPlan(rules=(Rule(TimeoutBefore(), "POST", "/graphql"),))
+    faults = FaultSchedule(rules=(Rule(TimeoutBefore(), "POST", "/graphql"),))
     desk = MergeHarness(draft=True, plan=faults)
     desk.ask(RequestMerge(FIRST, desk.list_shown(FIRST)))
     while not any(isinstance(e, Requested) and e.path == "/graphql" for e in desk.world.journal):
@@ -96,7 +96,7 @@ def test_draft_is_marked_ready_after_a_sleep_made_the_first_try_too_old():
 
 
 def test_checks_get_time_to_appear_although_the_answer_to_marking_ready_was_lost():
-    faults = FaultPlan(rules=(Rule(TimeoutAfter(), "POST", "/graphql"),))
+    faults = FaultSchedule(rules=(Rule(TimeoutAfter(), "POST", "/graphql"),))
     desk = MergeHarness(draft=True, plan=faults)
     desk.end_checks(FIRST)
     desk.merge(FIRST)

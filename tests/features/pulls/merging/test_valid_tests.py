@@ -11,7 +11,7 @@ from bot.features.pulls.merging.predicting.listing import fetch_merge_listing
 from bot.features.pulls.merging.predicting.prediction import fetch_prediction, predict_from_state
 from bot.features.pulls.merging.request.candidate import Halt
 from bot.features.pulls.merging.testing.tested import MAX_AGE_OF_EXCUSE, judge_merge_test
-from bot.features.pulls.merging.testing.testers import must_test_later, plan_merge_test
+from bot.features.pulls.merging.testing.testers import choose_merge_test, must_test_later
 from bot.github.shared_reads import SharedReads, run_in_turn
 from bot.record.pins import KeptPin, PinRehearsal
 from bot.record.snapshots import Branches
@@ -24,7 +24,7 @@ from bot.state.feature_tables.merge_tests import (
     MergeTestOutcome,
     UncheckedCommand,
 )
-from bot.state.feature_tables.merges import LibraryPin, MergeStage, MergeTestPlan, UntestedReason
+from bot.state.feature_tables.merges import AnnouncedMergeTest, LibraryPin, MergeStage, UntestedReason
 from bot.state.feature_tables.pull_tests import (
     PULL_TESTS,
     CommitResult,
@@ -39,7 +39,7 @@ from tests.features.pulls.merging.judge_harness import APP, ASKED_AT, LIB, REQUE
 
 FILES = MergedFiles(LIB.repo, (TIP, HEAD))
 LINT, TYPES = (UncheckedCommand(name, name) for name in ("lint", "types"))
-PLAN = MergeTestPlan("coder", commands_digest="now", doubts=("shown",))
+PLAN = AnnouncedMergeTest("coder", commands_digest="now", doubts=("shown",))
 RESULT = CommitResult(HEAD, TIP, "coder", commands_digest="now")
 EARLIER = REQUEST_ENTRY - 1
 
@@ -49,7 +49,7 @@ def make_test(outcome="passed", **fields):
 
 
 def find_cause(tests=(), results=(), plan=PLAN):
-    desk = CannedDesk(pin(test_plan=plan))
+    desk = CannedDesk(pin(announced_test=plan))
     desk.put(MERGE_TESTS, LIB, tuple(tests))
     desk.put(PULL_TESTS, LIB, PullTests(tuple(results)))
     hold = asyncio.run(judge_merge_test(desk.make_candidate(), desk.send))
@@ -110,7 +110,7 @@ KNOWN_FAILURES = {
 @pytest.mark.parametrize("untested", UntestedReason)
 @pytest.mark.parametrize(("tests", "stops"), **list_rows(KNOWN_FAILURES))
 def test_known_failure_stops_a_merge_that_gets_no_test(tests, stops, untested):
-    assert find_cause(tests, plan=MergeTestPlan(untested=untested)) == ("test-failed" if stops else None)
+    assert find_cause(tests, plan=AnnouncedMergeTest(untested=untested)) == ("test-failed" if stops else None)
 
 
 def test_known_failure_outweighs_the_result_of_the_commit():
@@ -143,7 +143,7 @@ def test_predictions_stop_at_a_known_failure_and_say_that_a_request_tests_again(
 
 
 def build_desk_with_tests(tests, plan=None, **request):
-    desk = CannedDesk(pin(test_plan=plan or MergeTestPlan()), **request)
+    desk = CannedDesk(pin(announced_test=plan or AnnouncedMergeTest()), **request)
     desk.put(MERGE_TESTS, LIB, tuple(tests))
     desk.put(BRANCHES, LIB, Branches("", "work"))
     desk.state.head_commits = desk.state.head_commits.set(LIB, HEAD)
@@ -170,7 +170,7 @@ FILE_CHECKS = {
 
 @pytest.mark.parametrize(("tests", "cause"), **list_rows(FILE_CHECKS))
 def test_merge_without_a_test_command_waits_for_the_check_of_its_files_only_while_a_runner_is_there(tests, cause):
-    assert find_cause(tests, plan=MergeTestPlan(untested=UntestedReason.NO_COMMAND, file_checker="coder")) == cause
+    assert find_cause(tests, plan=AnnouncedMergeTest(untested=UntestedReason.NO_COMMAND, file_checker="coder")) == cause
 
 
 @pytest.mark.parametrize(
@@ -206,12 +206,12 @@ def test_merge_is_tested_unless_it_is_untrusted_or_its_newest_pass_needed_the_wo
 ):
     desk = CannedDesk()
     desk.put(PULL_TESTS, LIB, PullTests(tuple(replace(RESULT, only_in_workspace=flag) for flag in in_workspace)))
-    assert plan_merge_test(LIB, HEAD, desk.state, is_trusted=is_trusted).untested == untested
+    assert choose_merge_test(LIB, HEAD, desk.state, is_trusted=is_trusted).untested == untested
 
 
 def test_one_untrusted_dependency_puts_the_test_off_until_its_merge():
-    untrusted = pin(APP, test_plan=MergeTestPlan(untested=UntestedReason.UNTRUSTED))
-    assert must_test_later(pin(test_plan=PLAN), [pin(APP), untrusted], CannedDesk().state)
+    untrusted = pin(APP, announced_test=AnnouncedMergeTest(untested=UntestedReason.UNTRUSTED))
+    assert must_test_later(pin(announced_test=PLAN), [pin(APP), untrusted], CannedDesk().state)
 
 
 REHEARSALS = {
@@ -226,7 +226,7 @@ REHEARSALS = {
 
 @pytest.mark.parametrize(("tests", "cause"), **list_rows(REHEARSALS))
 def test_dependent_is_tested_with_its_stand_in_and_its_moved_pins_before_its_library_is_merged(tests, cause):
-    desk = CannedDesk(pin(APP), pin(test_plan=PLAN))
+    desk = CannedDesk(pin(APP), pin(announced_test=PLAN))
     desk.link(LIB, APP)
     stand_in = UsedStandIn(LibraryPin(APP.repo, "uv", "app", PinKind.COMMIT), (APP,))
     desk.put(PULL_TESTS, LIB, PullTests((replace(RESULT, base=NEW, stand_ins=(stand_in,)),)))

@@ -4,7 +4,7 @@ import pytest
 
 from bot.features.pulls.merging.request.arguments import RequestMerge
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule, TimeoutBefore
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule, TimeoutBefore
 from tests.features.pulls.merging.desk import FIRST, PULLS, SECOND, THIRD, MergeHarness
 from tests.features.pulls.merging.merging_harness import list_notes, push_to_main, wait_for_merge_call
 from tests.replica.harness import parse_issue_name
@@ -60,7 +60,7 @@ def test_dependent_that_is_left_out_holds_the_library_only_if_it_is_broken(flaw)
 
 @pytest.mark.parametrize("change", ["commit", "review"])
 def test_repeated_merge_call_notices_a_change_of_a_dependent(change):
-    desk = MergeHarness(plan=FaultPlan(rules=(Rule(TimeoutBefore(), "PUT", "/merge"),)))
+    desk = MergeHarness(plan=FaultSchedule(rules=(Rule(TimeoutBefore(), "PUT", "/merge"),)))
     desk.ask(RequestMerge(desk.plan, desk.list_shown()))
     wait_for_merge_call(desk)
     if change == "commit":
@@ -87,7 +87,7 @@ def test_later_word_about_a_dependent_holds_the_library_before_ecos_has_heard_it
 
 def test_failed_check_of_a_dependent_holds_its_library_although_the_token_may_not_read_it():
     desk = MergeHarness(polls=True)
-    desk.world.faults = FaultPlan(token_lacks=("checks=read",))
+    desk.world.faults = FaultSchedule(token_lacks=("checks=read",))
     desk.act(acts.EndCheck("anna", parse_issue_name(THIRD).repo, "tests", "failure", 900))
     desk.merge()
     assert desk.list_merged() == []
@@ -101,7 +101,7 @@ def test_pull_request_that_github_fails_to_show_holds_no_unrelated_one():
     desk.start_checks(FIRST, unrelated)
     desk.merge()
     assert next(iter(list_notes(desk))) == unrelated, "it is judged first"
-    desk.world.faults = FaultPlan(rules=(Rule(ErrorStatus(500), "GET", "/pulls/950$", 1_000),))
+    desk.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(500), "GET", "/pulls/950$", 1_000),))
     desk.end_status()
     desk.settle()
     assert FIRST in desk.list_merged()

@@ -12,7 +12,7 @@ from bot.cli.plans.review import describe_checks
 from bot.features.oversight.awareness.needs import describe_entry
 from bot.features.pulls.merging.request.arguments import JudgeChecks, ListMerge
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.lab.sandbox.model.check_records import ACCOUNT_LOCKED, NEVER_STARTED, NO_RUNNER, WHY_UNSTARTED
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from tests.dashboard.visitor import Visitor
@@ -66,7 +66,7 @@ def test_job_that_never_started_holds_the_merge_and_each_view_gives_the_reason(e
 
 def test_token_that_may_read_no_annotations_still_shows_that_a_job_never_started():
     desk = MergeHarness(polls=True)
-    desk.world.faults = FaultPlan(rules=(Rule(ErrorStatus(404), "GET", "/check-runs", times=10_000),))
+    desk.world.faults = FaultSchedule(rules=(Rule(ErrorStatus(404), "GET", "/check-runs", times=10_000),))
     desk.end_checks(FIRST, conclusion=NEVER_STARTED)
     assert "never started: `build`. Its page on GitHub says why." in desk.ask(ListMerge(FIRST)).pulls[0].note
 

@@ -7,7 +7,7 @@ from bot.features.upkeep.adoption.facts import ADOPTED
 from bot.features.upkeep.adoption.texts import TEXTS, AdoptionConfirmed
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import Effect
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.lab.simulation import event_loop
 from bot.orchestrator.runtime import context
 from bot.record import codec
@@ -108,7 +108,9 @@ def build_harness_with_plan(*faults: Rule) -> ReplicaHarness:
     before = ReplicaHarness()
     for part in ("FLUENCE#20", "Vault#7"):
         before.comment("anna", part, "Part of WAZAA#29")
-    return ReplicaHarness(plan=FaultPlan(rules=faults), policy=build_test_policy(adopted=[]), store=before.world.store)
+    return ReplicaHarness(
+        plan=FaultSchedule(rules=faults), policy=build_test_policy(adopted=[]), store=before.world.store
+    )
 
 
 def test_adoption_proposal_waits_for_an_interrupted_import() -> None:

@@ -9,7 +9,7 @@ from bot.basics.vocabulary import CheckLevel, RepoName
 from bot.github.port import NoToken
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.check_records import CheckRun
 from bot.lab.sandbox.model.records import Permissions
@@ -94,7 +94,7 @@ def test_config_file_without_read_permission_is_requested_only_once_a_day() -> N
 
 def test_unreadable_config_file_does_not_delay_other_repositories() -> None:
     broken = Rule(ErrorStatus(500), "GET", f"/repos/gerivdb/WAZAA/contents/{OWN}", times=10**6)
-    harness = ReplicaHarness(plan=FaultPlan(rules=(broken,)))
+    harness = ReplicaHarness(plan=FaultSchedule(rules=(broken,)))
     harness.wait(HOUR)
     harness.act(acts.WriteFile("anna", RepoName("gerivdb", "Vault"), OWN, "checks: gate"))
     harness.wait(MINUTE)

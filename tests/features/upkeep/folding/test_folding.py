@@ -9,7 +9,7 @@ from bot.features.upkeep.folding.replies import ANSWERING_REPLIES, OUTDATED_REPL
 from bot.features.upkeep.folding.write import MinimizeComment
 from bot.github.writes.task import GivenUp, WritePerformed
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.record.action import Reply
 from bot.record.message import StatusShown
 from bot.state.fold.evolve import fold_entry
@@ -84,7 +84,7 @@ def test_old_reply_is_minimized_once_after_the_new_reply_despite_a_crash() -> No
 
 
 def test_failure_to_minimize_old_replies_does_not_delay_new_replies() -> None:
-    down = FaultPlan(rules=(Rule(ErrorStatus(502), "POST", "/graphql", times=8),))
+    down = FaultSchedule(rules=(Rule(ErrorStatus(502), "POST", "/graphql", times=8),))
     harness = asked("status", harness=ReplicaHarness(plan=down))
     for _ in range(2):
         harness.comment("tom", HERE, "/ecos status")

@@ -71,7 +71,7 @@ def test_only_a_push_to_the_default_branch_costs_counted_requests(polls):
 def test_repository_for_which_github_fails_delays_no_other_and_is_read_later():
     harness = start()
     failure = faults.Rule(faults.ErrorStatus(500), "GET", "/Vault/git/blobs", times=1_000)
-    harness.world.faults = faults.FaultPlan(rules=(failure,))
+    harness.world.faults = faults.FaultSchedule(rules=(failure,))
     harness.act(acts.WriteFile("anna", VAULT, "requirements.txt", FROM_GIT))
     harness.wait(10 * MINUTE)
     harness.act(acts.WriteFile("anna", FLUENCE, "pyproject.toml", LIBRARY))

@@ -4,7 +4,7 @@ from copy import replace
 from typing import Self
 
 from bot.basics.vocabulary import Index, Instant
-from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan
+from bot.lab.sandbox.faults import NO_FAULTS, FaultSchedule
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.records import Comment
 from bot.lab.sandbox.model.store import Store
@@ -34,7 +34,7 @@ class PollingHarness(ReplicaHarness):
     def __init__(
         self,
         user: str | None = None,
-        plan: FaultPlan = NO_FAULTS,
+        plan: FaultSchedule = NO_FAULTS,
         *,
         polling: PollingSettings = PollingSettings(),
         policy: Policy | None = build_test_policy(),

@@ -4,7 +4,7 @@ from copy import replace
 
 from bot.basics.vocabulary import RepoName
 from bot.features.agents.sessions.yjs.store import EditStore
-from bot.lab.sandbox.faults import FaultPlan
+from bot.lab.sandbox.faults import FaultSchedule
 from bot.lab.sandbox.model.records import Comment
 from tests.features.agents.claims.harness import AGENTS, AgentHarness
 from tests.features.upkeep.polling.harness import PollingHarness
@@ -25,7 +25,7 @@ class PollingAgentHarness(PollingHarness, AgentHarness):
         PollingHarness.__init__(self, "anna", policy=replace(build_test_policy(), agents=AGENTS))
 
 
-def start_with_each_kind_of_write(plan: FaultPlan = FaultPlan()) -> PollingHarness:
+def start_with_each_kind_of_write(plan: FaultSchedule = FaultSchedule()) -> PollingHarness:
     """Return a harness in which Tom's commands made ecos do one write of each kind. Anna has done nothing."""
     harness = PollingHarness("anna", plan)
     harness.comment("tom", CHORE, WORK)

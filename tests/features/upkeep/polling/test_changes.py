@@ -7,7 +7,7 @@ import pytest
 
 from bot.basics.vocabulary import DAY, HOUR, CommentId, Duration, Instant, ItemState, RepoName, Visibility
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan
+from bot.lab.sandbox.faults import FaultSchedule
 from bot.orchestrator.runtime.limits import SLOW_POLLING
 from bot.state.feature_tables.ci_runs import list_latest_failed_runs
 from bot.state.feature_tables.claims import CLAIMS
@@ -188,7 +188,7 @@ def test_a_command_from_before_the_first_start_does_not_run() -> None:
 
 
 def test_polling_misses_no_command_when_githubs_lists_lag() -> None:
-    harness = PollingHarness(plan=FaultPlan(stale_lists=Duration(45_000)))
+    harness = PollingHarness(plan=FaultSchedule(stale_lists=Duration(45_000)))
     for number in range(5):
         harness.comment("anna", "WAZAA#31", f"/ecos help\n\nNumber {number}")
         harness.wait(17_000)

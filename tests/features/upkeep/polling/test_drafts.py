@@ -3,7 +3,7 @@
 import pytest
 
 from bot.basics.vocabulary import Duration
-from bot.lab.sandbox.faults import FaultPlan
+from bot.lab.sandbox.faults import FaultSchedule
 from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.payload import Received
 from tests.features.upkeep.polling.away_harness import fail_github_calls
@@ -14,7 +14,7 @@ OLD_TASKS = "## Tasks\n- [ ] Paint the fence\n"
 NEW_TASKS = "## Tasks\n- [ ] Water the tomatoes\n"
 
 
-def start_with_old_tasks(faults=FaultPlan()):
+def start_with_old_tasks(faults=FaultSchedule()):
     harness = PollingHarness("anna", faults)
     harness.edit_body("anna", PLAN, OLD_TASKS)
     return harness.catch_up().catch_up()
@@ -43,7 +43,7 @@ def test_draft_has_the_tasks_of_an_issue_that_was_just_opened(command):
 @pytest.mark.parametrize("command", ["docs --link-theory", "split"])
 @pytest.mark.parametrize("list_lag", [0, 50_000])
 def test_draft_has_no_task_that_was_just_deleted(command, list_lag):
-    harness = start_with_old_tasks(FaultPlan(stale_lists=Duration(list_lag)))
+    harness = start_with_old_tasks(FaultSchedule(stale_lists=Duration(list_lag)))
     harness.edit_body("anna", PLAN, NEW_TASKS)
 
     type_command(harness, command, PLAN)

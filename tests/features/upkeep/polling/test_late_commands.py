@@ -12,7 +12,7 @@ import pytest
 from bot.basics.vocabulary import DAY, FOREVER, HOUR, Language
 from bot.features.upkeep.polling import webhooks
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import FaultPlan, WebhookRates
+from bot.lab.sandbox.faults import FaultSchedule, WebhookRates
 from bot.orchestrator.decide import late_lookups
 from bot.record.action import Reply
 from bot.record.inbound import TerminalCommandSubmitted
@@ -54,7 +54,7 @@ class Laptop(PollingHarness):
         self.catch_up()
 
     def leave(self):
-        self.world.faults = FaultPlan(webhooks=WebhookRates(dropped=1.0))
+        self.world.faults = FaultSchedule(webhooks=WebhookRates(dropped=1.0))
         self.sleep(HOUR)
         return self
 
@@ -69,7 +69,7 @@ class Laptop(PollingHarness):
 
     def come_back(self, after=2 * DAY):
         self.sleep(after + (3 * DAY if self.way == "lost webhooks" else 0))
-        self.world.faults = FaultPlan()
+        self.world.faults = FaultSchedule()
         if self.way not in ("token", "App"):
             self.crash_and_restart()
         self.catch_up().catch_up()
@@ -102,7 +102,7 @@ def test_late_command_in_an_issue_that_was_deleted_meanwhile_holds_up_nothing():
     laptop = Laptop("missed webhooks")
     laptop.leave().write(CHORE, LINK)
     laptop.do(acts.DeleteIssue, CHORE)
-    laptop.world.faults = FaultPlan()
+    laptop.world.faults = FaultSchedule()
     laptop.crash_and_restart()
     laptop.catch_up()
 

@@ -12,7 +12,7 @@ from bot.github.own.journal import SCHEMA
 from bot.github.own.seal import append_seal
 from bot.github.port import Call
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import Fault, FaultPlan, LateWrite, Rates, Rule, TimeoutAfter, TimeoutBefore
+from bot.lab.sandbox.faults import Fault, FaultSchedule, LateWrite, Rates, Rule, TimeoutAfter, TimeoutBefore
 from bot.messaging.database import LazyDatabase
 from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.record.inbound import TerminalCommandSubmitted
@@ -80,14 +80,14 @@ def test_own_issue_events_are_recognized_when_the_local_clock_is_an_hour_off(ahe
 def test_timed_out_write_is_neither_duplicated_nor_attributed_to_the_token_owner(fault: Fault) -> None:
     paths = ("comments$", "labels$", "sub_issues$", "blocked_by$")
     rules = tuple(Rule(fault, path=path, times=2) for path in paths)
-    assert_written_once_and_not_by_anna(start_with_each_kind_of_write(FaultPlan(rules)).catch_up())
+    assert_written_once_and_not_by_anna(start_with_each_kind_of_write(FaultSchedule(rules)).catch_up())
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("seed", range(4))
 def test_random_faults_neither_duplicate_writes_nor_attribute_them_to_the_token_owner(seed: int) -> None:
     rates = Rates(server_error=0.05, timeout_before=0.05, timeout_after=0.3, late_write=0.3)
-    harness = start_with_each_kind_of_write(FaultPlan(rates=rates, seed=seed, stale_lists=Duration(5_000)))
+    harness = start_with_each_kind_of_write(FaultSchedule(rates=rates, seed=seed, stale_lists=Duration(5_000)))
     assert_written_once_and_not_by_anna(harness.catch_up().catch_up())
 
 

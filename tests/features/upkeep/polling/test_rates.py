@@ -9,7 +9,7 @@ import yaml
 
 from bot.basics.vocabulary import DAY, HOUR, Instant, ItemState, RepoId, RepoName
 from bot.features.upkeep.polling import worker
-from bot.features.upkeep.polling.schedule import MAX_OTHER_LISTS, limit_request_rate, plan_poll_schedules
+from bot.features.upkeep.polling.schedule import MAX_OTHER_LISTS, compute_poll_schedules, limit_request_rate
 from bot.github.limits import MINUTE
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.store import Store
@@ -32,7 +32,7 @@ WAYS = pytest.mark.parametrize("user", ["gerivdb", None], ids=["token", "App"])
 def test_polling_schedule_stays_within_the_per_minute_request_budget(count: int, age: int) -> None:
     pace = PollingSettings()
     changed = {RepoId(number): Instant(NOW - age - number) for number in range(count)}
-    turns = plan_poll_schedules(changed, pace, NOW)
+    turns = compute_poll_schedules(changed, pace, NOW)
     rate = sum(MINUTE / t.items + MAX_OTHER_LISTS * MINUTE / t.others for t in turns.values())
     assert rate <= pace.per_minute
     assert (turns[RepoId(0)].items == pace.active) is (age == 0)
@@ -41,7 +41,7 @@ def test_polling_schedule_stays_within_the_per_minute_request_budget(count: int,
 
 def test_active_repository_is_polled_at_the_slow_rate_once_the_budget_is_used_up() -> None:
     pace = PollingSettings()
-    assert plan_poll_schedules({RepoId(1): NOW}, pace, NOW, is_saving_requests=True)[RepoId(1)].items == pace.quiet
+    assert compute_poll_schedules({RepoId(1): NOW}, pace, NOW, is_saving_requests=True)[RepoId(1)].items == pace.quiet
 
 
 @pytest.mark.slow
@@ -190,7 +190,7 @@ def test_total_response_time_stays_under_90_seconds_a_minute_when_github_is_slow
 @pytest.mark.parametrize("affordable", [0.5, 20, 135, 258])
 def test_slowed_down_polling_schedule_stays_within_the_affordable_request_rate(affordable):
     changed = {RepoId(number): NOW for number in range(REPOSITORIES)}
-    turns = plan_poll_schedules(changed, limit_request_rate(PollingSettings(), affordable), NOW)
+    turns = compute_poll_schedules(changed, limit_request_rate(PollingSettings(), affordable), NOW)
     rate = sum(MINUTE / t.items + MAX_OTHER_LISTS * MINUTE / t.others for t in turns.values())
     assert affordable / 2 <= rate <= max(1, affordable)
 

@@ -9,7 +9,7 @@ from bot.basics.vocabulary import HOUR, RepoName, Visibility
 from bot.features.upkeep.readers.listing import fetch_reader_change
 from bot.github.port import NOT_MODIFIED_HEADER, Call, GitHubAnswer
 from bot.lab.sandbox import acts
-from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultPlan, Rule
+from bot.lab.sandbox.faults import NO_FAULTS, ErrorStatus, FaultSchedule, Rule
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.decide import decision_worker
 from bot.orchestrator.runtime.limits import PollingSettings
@@ -33,7 +33,7 @@ CORE = RepoName("noor", "core")
 APP = RepoName("noor", "app")
 
 
-def start_app(faults: FaultPlan = NO_FAULTS) -> ReplicaHarness:
+def start_app(faults: FaultSchedule = NO_FAULTS) -> ReplicaHarness:
     return ReplicaHarness(plan=faults, policy=build_policy(), store=build_store()).run_until_idle()
 
 
@@ -41,8 +41,8 @@ def start_laptop() -> PollingHarness:
     return PollingHarness("noor", policy=build_policy(owners=["noor"]), store=build_store())
 
 
-def fail_lists(status: int) -> FaultPlan:
-    return FaultPlan((Rule(ErrorStatus(status), "GET", "/collaborators$", times=10_000),))
+def fail_lists(status: int) -> FaultSchedule:
+    return FaultSchedule((Rule(ErrorStatus(status), "GET", "/collaborators$", times=10_000),))
 
 
 def count_lists(harness: ReplicaHarness) -> int:

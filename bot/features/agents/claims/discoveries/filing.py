@@ -160,7 +160,7 @@ def _attach_new_issue(task: WriteTask, action: FileIssue, audience: Audience) ->
     text = f"{introduction}\n\n{format_code_block(body)}" if body else str(introduction)
     title = audience.words(action.title)
     text += format_discovery_mark(_build_discovery_mark(action, title or "", body or ""))
-    return replace(task, plan=None if title is None else NewIssue(title), text=text)
+    return replace(task, write_input=None if title is None else NewIssue(title), text=text)
 
 
 def _build_discovery_mark(action: FileIssue, title: str, body: str) -> DiscoveryMark:

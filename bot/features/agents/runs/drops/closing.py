@@ -13,7 +13,7 @@ from bot.github.objects import Pull, parse_shape
 from bot.github.port import Call
 from bot.github.writes.classify import CallSuccess, postpone_or_give_up, send_and_classify
 from bot.github.writes.own_comments import build_thread_path
-from bot.github.writes.single_call import send_planned_call
+from bot.github.writes.single_call import send_prepared_call
 from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
 from bot.orchestrator.act.issue_state import define_state_write
 from bot.orchestrator.inputs.changes import DecisionChanges
@@ -113,7 +113,7 @@ async def _close_unless_changed(task: WriteTask) -> WriteResult:
         shown: Pull = response.body
         if shown.state != "open" or shown.head is None or shown.head.sha != action.head:
             return WritePerformed(0, as_of=task.as_of, already=True)
-    return await send_planned_call(task)
+    return await send_prepared_call(task)
 
 
 WRITE_KIND = replace(

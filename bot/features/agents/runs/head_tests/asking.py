@@ -7,7 +7,7 @@ from bot.features.pulls.checks.reruns import find_pulls_at_commit
 from bot.features.pulls.merging.commands import make_shared_reads
 from bot.features.pulls.merging.predicting.listing import may_merge
 from bot.features.pulls.merging.remote.remote_repository import MergeablePull, find_remote_repository
-from bot.features.pulls.merging.testing.testers import plan_merge_test
+from bot.features.pulls.merging.testing.testers import choose_merge_test
 from bot.findings.foreign_commits import is_head_test_due
 from bot.findings.kinds import Weight
 from bot.findings.stored import KINDS_WITHOUT_TEST, list_pull_findings
@@ -100,10 +100,10 @@ async def _may_tell_news(pull: IssueId, shown: MergeablePull, state: State, get_
 
 def _rests_on_other_commands(pull: IssueId, test: MergeTest, state: State) -> bool:
     """Return whether the verdict on ``pull`` comes from ``test``, and a new test would run other commands."""
-    plan = plan_merge_test(pull, test.head, state, is_trusted=True)
-    if not (test.judges_foreign_commits and plan.profile):
+    announced_test = choose_merge_test(pull, test.head, state, is_trusted=True)
+    if not (test.judges_foreign_commits and announced_test.profile):
         return False
-    digests = plan.commands_digest.split()  # The runners of a profile may differ.
+    digests = announced_test.commands_digest.split()  # The runners of a profile may differ.
     return test.is_only_of_files or bool(test.commands_digest and digests and test.commands_digest not in digests)
 
 

@@ -173,7 +173,7 @@ WRITE_KIND = WriteKind(
     perform=write_check_run,
     settle=settle_check_run,
     describe=lambda action, log: f"update the check of the tests of {log.format_item(action.item)}",
-    render=lambda task, action, audience: replace(task, plan=build_tests_check(action.item, audience)),
+    render=lambda task, action, audience: replace(task, write_input=build_tests_check(action.item, audience)),
     skip_if_unneeded=skip_unneeded_write,
 )
 # A skipped write leaves the last run on GitHub, where it can still be edited.

@@ -4,7 +4,7 @@ from bot.basics.record import replace
 from bot.basics.vocabulary import Duration, Instant, IssueId
 from bot.features.agents.runs.bookings.limits import list_running_bookings
 from bot.features.agents.runs.head_tests.requests import QUIET_TIME
-from bot.features.pulls.merging.testing.testers import describe_test_job, map_due_tests, plan_merge_test
+from bot.features.pulls.merging.testing.testers import choose_merge_test, describe_test_job, map_due_tests
 from bot.findings.foreign_commits import is_head_test_due
 from bot.orchestrator.jobs.job import Job, Readiness, TestedCommands
 from bot.state.feature_tables.merge_tests import HEAD_TEST_REQUESTS, HeadTestRequest
@@ -26,12 +26,14 @@ def list_due_pulls(state: State) -> list[IssueId]:
 
 def describe_head_job(pull: IssueId, head: str, state: State) -> Job | None:
     """Describe the test of ``pull`` at ``head``, unless no profile is known that could do it."""
-    plan = plan_merge_test(pull, head, state, is_trusted=True)
-    if not plan.job_owner:
+    announced_test = choose_merge_test(pull, head, state, is_trusted=True)
+    if not announced_test.job_owner:
         return None
     libraries = [other for other, _ in list_tried_heads(pull, head, state)[:-1]]
-    job = describe_test_job(pull, plan.job_owner, state, libraries)
-    commands = job.commands or TestedCommands(str(state.repositories[pull.repo].snapshot.name), plan.commands_digest)
+    job = describe_test_job(pull, announced_test.job_owner, state, libraries)
+    commands = job.commands or TestedCommands(
+        str(state.repositories[pull.repo].snapshot.name), announced_test.commands_digest
+    )
     return replace(job, kind=HEAD_TEST_KIND, commands=commands, version=head)
 
 

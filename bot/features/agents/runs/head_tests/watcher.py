@@ -49,7 +49,7 @@ class _AwaitedTest(NamedTuple):
 def _list_awaited_tests(state: State) -> Iterator[_AwaitedTest]:
     of_merges = map_due_tests(state)
     for pull, (request, requested, test_request) in of_merges.items():
-        if (owner := requested.test_plan.file_checker) and not find_fault_since(pull, request.entry, state):
+        if (owner := requested.announced_test.file_checker) and not find_fault_since(pull, request.entry, state):
             job = describe_test_job(pull, owner, state, [other for other, _ in test_request.heads[:-1]])
             yield _AwaitedTest(pull, requested.head, job, request.at, CHECKS_FOR_FILES)
     for pull in list_due_pulls(state):

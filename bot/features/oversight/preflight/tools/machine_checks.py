@@ -107,9 +107,9 @@ class MachineChecks:
 
         def record_report(reported: MachineReport, taker: Taker) -> None:
             report = check.report = select_rows(reported, job_input, None if taker.is_operators else taker.agent)
-            for planned in report.commands:
-                if not (planned.setup or planned.test):
-                    self._base_tests.forget_test(planned.profile, planned.repository)
+            for expected in report.commands:
+                if not (expected.setup or expected.test):
+                    self._base_tests.forget_test(expected.profile, expected.repository)
             for base in report.bases:
                 wanted = replace(base, is_asked=job_input.is_asked)
                 self._base_tests.start_test(wanted, repos[base.test.repository], taker.agent)

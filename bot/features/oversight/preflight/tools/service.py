@@ -40,9 +40,9 @@ from bot.runner_api.preflight import (
     BaseTest,
     CommandChange,
     CommandSearch,
+    ExpectedAgent,
+    ExpectedBase,
     LaterResults,
-    PlannedAgent,
-    PlannedBase,
     Preflight,
     PreflightObstacle,
     PreflightRequest,
@@ -131,7 +131,7 @@ class PreflightService:
         expects_runner = plan or params.repository or profiles or self.editor
         if not (repos and expects_runner):
             return Preflight()
-        agents = tuple(PlannedAgent(row.name, row.limits, row in connected) for row in connected or profiles)
+        agents = tuple(ExpectedAgent(row.name, row.limits, row in connected) for row in connected or profiles)
         job_input = MachineCheckInput(
             repositories=tuple(str(state.repositories[repo].snapshot.name) for repo in repos),
             test_bases=params.test_bases,
@@ -286,5 +286,5 @@ async def _check_github(caller: Caller, repos: Sequence[RepoId]) -> Preflight:
         )
     obstacles = tuple(chain.from_iterable(await asyncio.gather(*checks)))
     return Preflight(
-        findings=obstacles, bases=tuple(PlannedBase(name, base) for name, base in sorted(bases.items()) if base)
+        findings=obstacles, bases=tuple(ExpectedBase(name, base) for name, base in sorted(bases.items()) if base)
     )

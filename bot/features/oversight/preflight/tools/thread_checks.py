@@ -43,10 +43,10 @@ class ThreadChecks(Record):
 
     def add_later_results(self, preflight: Preflight) -> Preflight:
         """Return ``preflight`` with the newest tests of its base branches. A result that has expired stays."""
-        planned = {(commands.profile, commands.repository) for commands in preflight.commands}
+        expected = {(commands.profile, commands.repository) for commands in preflight.commands}
         ended = (test for test in preflight.base_tests if test.outcome)
         tests = {(test.profile, test.repository): test for test in (*ended, *self.service.base_tests.list_tests())}
-        needed = (test for key, test in tests.items() if key in planned)
+        needed = (test for key, test in tests.items() if key in expected)
         return replace(preflight, base_tests=tuple(map(preflight.fit_base_test, needed)))
 
     async def _build_reader(self, plan: IssueId) -> Caller:

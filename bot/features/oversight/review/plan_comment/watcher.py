@@ -15,7 +15,7 @@ from bot.features.oversight.awareness.stage.position import STAGE_BY_CONDITION, 
 from bot.features.oversight.review.plan_comment.facts import PlanOutlookRead
 from bot.features.oversight.review.plan_comment.opening import render_opening, select_turns
 from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
-from bot.features.plans.rollup.write_planning import postpone_roll_up
+from bot.features.plans.rollup.write_preparation import postpone_roll_up
 from bot.features.pulls.merging.comments.report import fetch_comment_report
 from bot.features.pulls.merging.comments.threads import Thread, list_threads
 from bot.features.pulls.merging.observed.observed_findings import ObservedFinding, list_comment_findings

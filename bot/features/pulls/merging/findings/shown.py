@@ -59,8 +59,8 @@ def list_warning_keys(pulls: Sequence[RequestedPull], findings: Iterable[Finding
     for requested in pulls:
         if digest := digest_side_effects(requested, audience.state):
             warnings.append((requested.pull, digest))
-        if requested.test_plan.gap and not (requested.despite_checks or requested.is_ruled_out):
-            warnings += ((requested.pull, key) for key in requested.test_plan.gap.keys)
+        if requested.announced_test.gap and not (requested.despite_checks or requested.is_ruled_out):
+            warnings += ((requested.pull, key) for key in requested.announced_test.gap.keys)
         if not requested.is_ruled_out:
             warnings += ((requested.pull, warning) for warning in _list_unawaited_checks(requested))
     keys = {_make_item_key(item, heads.get(item), warning) for item, warning in warnings}
@@ -79,7 +79,7 @@ def _list_unawaited_checks(requested: RequestedPull) -> Iterator[str]:
     yield from (f"{_BRANCH_CHECK} {name}" for name in checks.of_dependencies)
     if checks.has_unseen:
         yield "unseen-check"
-    if checks.without_ci and requested.test_plan.untested:
+    if checks.without_ci and requested.announced_test.untested:
         yield "no-test"
 
 

@@ -70,7 +70,7 @@ def _is_advancing(request: MergeRequest, other: RequestedPull, candidate: MergeC
         return find_pin_stage(other.pull, other.head, state) is None
     match other.note.cause:
         case MergeCause.TEST_DUE:  # The runner of another profile may be away.
-            is_same_profile = other.test_plan.profile == candidate.requested.test_plan.profile
+            is_same_profile = other.announced_test.profile == candidate.requested.announced_test.profile
             return is_same_profile and find_request_wait(other.pull, state) is None
         case MergeCause.CHECKS_MISSING | MergeCause.REQUIRED_CHECKS_OPEN:
             return bool(other.note.running_checks) or candidate.now < began + CHECK_OVERDUE_AFTER

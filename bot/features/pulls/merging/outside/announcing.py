@@ -117,10 +117,10 @@ def _choose_tester(
     """Return a profile that has a test command for ``user`` and may run the change there, or "" if none has."""
     reaching = list_pulls_reaching(user, requested, pulls, state)
     for other in reaching:
-        if other.test_plan.untested is UntestedReason.UNTRUSTED or not may_show_code(state, other.pull.repo, user):
+        if other.announced_test.untested is UntestedReason.UNTRUSTED or not may_show_code(state, other.pull.repo, user):
             return ""
     name = str(state.repositories[user].snapshot.name)
-    own_profile = requested.test_plan.profile
+    own_profile = requested.announced_test.profile
     if own_profile and all(registration.profile != own_profile for registration in registrations):
         # Its runner is away. The merge waits for it, and it then says whether it has a command.
         patterns = (RepositoryPattern("*", has_tests=True),)

@@ -36,8 +36,10 @@ def announce_pins(requested: RequestedPull, reader: PinReader, *, despite_checks
         return reader.say.trial_failed(name=str(get_issue_ref(state, requested.pull)))
     sentences = [*_announce_fates(requested, reader)]
     if requested.rehearsal is None and not find_obstacle_for_person(requested, state):
-        plan = requested.test_plan
-        has_test = not (despite_checks or requested.despite_checks or plan.untested or plan.comes_late)
+        announced_test = requested.announced_test
+        has_test = not (
+            despite_checks or requested.despite_checks or announced_test.untested or announced_test.comes_late
+        )
         sentences.append(reader.say.pins_untried(waits=requested.awaits_pins, has_test=has_test))
     if may_keep_pins(requested, state):
         sentences.append(reader.say.how_to_wait(is_comment=audience.where is not None))

@@ -25,7 +25,7 @@ from bot.features.pulls.merging.remote.remote_repository import (
 from bot.features.pulls.merging.request.arguments import NamedRelease
 from bot.features.pulls.merging.request.dependencies import map_dependents
 from bot.features.pulls.merging.request.named_releases import apply_named_releases
-from bot.features.pulls.merging.request.pin_choice import plan_pins
+from bot.features.pulls.merging.request.pin_choice import decide_pins
 from bot.features.pulls.merging.request.prediction_data import LeftOut, OmissionReason
 from bot.features.pulls.merging.request.selection import (
     MergeSelection,
@@ -35,7 +35,7 @@ from bot.features.pulls.merging.request.selection import (
     select_pulls,
     sort_for_merging,
 )
-from bot.features.pulls.merging.testing.testers import mark_late_tests, plan_merge_test
+from bot.features.pulls.merging.testing.testers import choose_merge_test, mark_late_tests
 from bot.github.objects import to_actor
 from bot.github.pulls import Send
 from bot.github.shared_reads import SharedReads
@@ -94,7 +94,7 @@ class MergeListing(Record):
                 pins=list_unmoved_pins(pull, remote_pull.head_commit, state),
                 may_update=pull in self.updatable,
                 reach=self.reaches.get(pull, ChangeReach.ALL_USERS),
-                test_plan=plan_merge_test(
+                announced_test=choose_merge_test(
                     pull,
                     remote_pull.head_commit,
                     state,
@@ -105,7 +105,7 @@ class MergeListing(Record):
             for pull, remote_pull in self.pulls.items()
         )
         requested_pulls = apply_named_releases(requested_pulls, releases, state)
-        return plan_pins(mark_late_tests(requested_pulls, state), state, wait_for_pins=wait_for_pins)
+        return decide_pins(mark_late_tests(requested_pulls, state), state, wait_for_pins=wait_for_pins)
 
 
 async def fetch_merge_listing(

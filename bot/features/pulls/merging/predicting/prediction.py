@@ -21,7 +21,7 @@ from bot.features.pulls.merging.remote.remote_repository import find_remote_repo
 from bot.features.pulls.merging.request.candidate import WAIT_FOR_GITHUB, Halt, MergeCandidate
 from bot.features.pulls.merging.request.check_waivers import Waivers, waive_checks
 from bot.features.pulls.merging.request.dependencies import list_just_finished_items, map_dependents
-from bot.features.pulls.merging.request.pin_choice import plan_pins
+from bot.features.pulls.merging.request.pin_choice import decide_pins
 from bot.features.pulls.merging.request.prediction_data import HaltedPull, LeftOut, MergePrediction, OmissionReason
 from bot.features.pulls.merging.request.selection import (
     find_open_pulls,
@@ -195,7 +195,7 @@ def _imagine_request(
     request = MergeRequest(
         by=DASHBOARD_OPERATOR,
         at=max(audience.now or state.recorded_at, state.recorded_at),
-        pulls=waive_checks(plan_pins(pulls.values(), state), waivers.named),
+        pulls=waive_checks(decide_pins(pulls.values(), state), waivers.named),
         despite_checks=waivers.of_all,
         without_ci=waivers.without_ci,
         entry=Index(state.applied_index + 1),
@@ -263,11 +263,11 @@ def foresee_requested_pulls(
             may_update=False,
             reach=predicted.get(requested.pull) or get_change_reach(requested.pull, requested.head, state),
             is_for_side_branch=goes_into_side_branch(requested.pull, state),
-            test_plan=preview_merge_test(requested.pull, requested.head, state),
+            announced_test=preview_merge_test(requested.pull, requested.head, state),
         )
         for requested in stored
     )
-    return add_outside_users(plan_pins(mark_late_tests(pulls, state), state), state, audience.can_name_repo)
+    return add_outside_users(decide_pins(mark_late_tests(pulls, state), state), state, audience.can_name_repo)
 
 
 def _list_halted_pulls(merge: MergeFacts, state: State, unsure: Collection[IssueId] = ()) -> tuple[HaltedPull, ...]:
@@ -287,11 +287,15 @@ def _judge_with_known_failures(merge: MergeFacts, state: State) -> dict[IssueId,
         if not (failure or conflict) or merge.request.skips_tests(requested):
             continue
         # Only a pull request that GitHub has listed has a base and a plan.
-        plan = requested.test_plan if requested.base else preview_merge_test(requested.pull, requested.head, state)
+        announced_test = (
+            requested.announced_test if requested.base else preview_merge_test(requested.pull, requested.head, state)
+        )
         # Without a new test, only GitHub's word on a conflict counts.
-        if known := (conflict or failure) if plan.profile else failure:
+        if known := (conflict or failure) if announced_test.profile else failure:
             failures[requested.pull] = judge_outcome(known)
-        if failure and (not plan.profile or merge.pulls[requested.pull].github_only):  # No request tests it again.
+        if failure and (
+            not announced_test.profile or merge.pulls[requested.pull].github_only
+        ):  # No request tests it again.
             lasting_failures[requested.pull] = failures[requested.pull]
     halts = _judge_with_tests(merge, failures)
     after_passes = halts if failures == lasting_failures else _judge_with_tests(merge, lasting_failures)

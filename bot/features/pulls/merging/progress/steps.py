@@ -55,7 +55,7 @@ def list_merge_steps(
     texts = TEXTS[language]
     test = finder.find_own_test()
     last_test = finder.find_last_test()
-    lacks_command = requested.test_plan.untested is UntestedReason.NO_COMMAND
+    lacks_command = requested.announced_test.untested is UntestedReason.NO_COMMAND
     if lacks_command:
         needs_no_tests = is_exempt_from_tests(requested.pull, requested.head, state, audience.words)
     else:
@@ -124,7 +124,7 @@ class _StepFinder:
             return False
         if test := self.find_last_test():
             return not test.has_unchecked_files
-        if not (self._is_merged and self._requested.test_plan.file_checker) or has_foreign_commits(
+        if not (self._is_merged and self._requested.announced_test.file_checker) or has_foreign_commits(
             pull, head, self._state
         ):
             return None
@@ -136,7 +136,7 @@ class _StepFinder:
         requested = self._requested
         if self._cause in _TEST_CAUSES:
             return MergeStepState.HELD if self._cause is MergeCause.TEST_FAULT else self._unfinished
-        if self._skips_tests or not requested.test_plan.profile:
+        if self._skips_tests or not requested.announced_test.profile:
             return MergeStepState.SKIPPED
         if test := self.find_own_test():
             if test.gap:
@@ -145,7 +145,7 @@ class _StepFinder:
                 return MergeStepState.PASSED
         # The checks are judged only once an earlier pass has been found to hold still.
         is_past_test = self._cause in (*CHECK_CAUSES, *_CAUSES_AFTER_CHECKS)
-        if self._is_merged or (is_past_test and not requested.test_plan.comes_late):
+        if self._is_merged or (is_past_test and not requested.announced_test.comes_late):
             return MergeStepState.PASSED
         return MergeStepState.PENDING
 

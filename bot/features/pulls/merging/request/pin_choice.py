@@ -15,7 +15,7 @@ from bot.state.model import State
 from bot.work.graph import find_reachable
 
 
-def plan_pins(
+def decide_pins(
     pulls: Iterable[RequestedPull], state: State, *, wait_for_pins: bool = False
 ) -> tuple[RequestedPull, ...]:
     """Return ``pulls``, each with its last rehearsal, and with whether it waits for the pins that need a person."""
@@ -48,7 +48,7 @@ def list_unforced_waits(pulls: Sequence[RequestedPull], state: State) -> set[Iss
         if requested.stage is not MergeStage.MERGED
     ]
     waiting = {requested.pull for requested in pulls if requested.awaits_pins}
-    return waiting & {requested.pull for requested in plan_pins(bare, state) if not requested.awaits_pins}
+    return waiting & {requested.pull for requested in decide_pins(bare, state) if not requested.awaits_pins}
 
 
 def list_pin_fates(requested: RequestedPull, state: State) -> list[TriedPin]:

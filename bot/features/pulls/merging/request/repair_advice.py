@@ -65,7 +65,7 @@ def _may_push_for_person(pull: IssueId, state: State) -> bool:
     if get_repair_state(pull, state).refused_head == state.head_commits.get(pull):
         return False
     merge = find_merge_request(pull, state)
-    was_found_untrusted = merge is not None and merge[1].test_plan.untested is UntestedReason.UNTRUSTED
+    was_found_untrusted = merge is not None and merge[1].announced_test.untested is UntestedReason.UNTRUSTED
     if was_found_untrusted or is_by_outsider(pull, state) or is_known_untrusted(pull, state, None, trust_agents=False):
         return False
     return is_open_same_repo_pull(pull, state)

@@ -30,10 +30,10 @@ from bot.state.feature_tables.merge_tests import (
     list_finished_tests,
 )
 from bot.state.feature_tables.merges import (
+    AnnouncedMergeTest,
     MergeCause,
     MergeNote,
     MergeStage,
-    MergeTestPlan,
     MergeTestRequest,
     RequestedPull,
 )
@@ -54,14 +54,14 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
     """
     requested = candidate.requested
     state = candidate.audience.state
-    plan = requested.test_plan
+    announced_test = requested.announced_test
     if candidate.request.skips_tests(requested):
         return None
     failure = find_known_failure(requested.pull, requested.head, state, requested.base_digest)
     known_stop = judge_outcome(failure) if failure else None
-    if known_stop and not plan.profile:
+    if known_stop and not announced_test.profile:
         return known_stop  # No test will come that could pass.
-    if not plan.job_owner:
+    if not announced_test.job_owner:
         return None
     dependencies = _list_unmerged_dependencies(candidate)
     missed_bases = {other.pull: find_missed_base(other, requested, state) for other in dependencies}
@@ -82,11 +82,11 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
             return (
                 judge_outcome(test)
                 or known_stop
-                or _judge_gap(test.gap, plan.gap)
-                or _judge_doubts(test, plan)
+                or _judge_gap(test.gap, announced_test.gap)
+                or _judge_doubts(test, announced_test)
                 or judge_new_rehearsal(test.rehearsal, requested, unmerged)
             )
-    if not plan.profile and await _may_skip_file_check(candidate, outlook):
+    if not announced_test.profile and await _may_skip_file_check(candidate, outlook):
         return None
     test_request = MergeTestRequest(
         heads=tuple((other.pull, other.head) for other in (*unmerged, requested)),
@@ -96,7 +96,7 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
     )
     has_fault = has_fault_since(requested.pull, candidate.request.entry, state)
     cause = MergeCause.TEST_FAULT if has_fault else MergeCause.TEST_DUE
-    return Halt(MergeStage.WAITING, MergeNote(cause, (plan.job_owner,), test=test_request))
+    return Halt(MergeStage.WAITING, MergeNote(cause, (announced_test.job_owner,), test=test_request))
 
 
 async def _may_excuse_harm_of_plan(test: MergeTest, candidate: MergeCandidate, send: Send) -> bool:
@@ -118,9 +118,9 @@ async def _may_skip_file_check(candidate: MergeCandidate, outlook: FilesAfterMer
     return await outlook.matches(MergeTest(MergeTestOutcome.NO_COMMAND, (own_files,)))
 
 
-def _judge_doubts(test: MergeTest, plan: MergeTestPlan) -> Halt | None:
+def _judge_doubts(test: MergeTest, announced_test: AnnouncedMergeTest) -> Halt | None:
     """Return the stop after a test with a doubt that the list did not show."""
-    if {*test.doubts} <= {*plan.doubts}:
+    if {*test.doubts} <= {*announced_test.doubts}:
         return None
     return Halt(MergeStage.CHECKS_FAILED, MergeNote(MergeCause.TEST_FAULT, commit=test.head, has_doubts=True))
 
@@ -170,7 +170,7 @@ def _list_valid_tests(candidate: MergeCandidate) -> Iterator[MergeTest]:
     requested = candidate.requested
     state = candidate.audience.state
     for test in reversed(list_finished_tests(requested.pull, state)):
-        if test.is_only_of_files and requested.test_plan.profile:
+        if test.is_only_of_files and requested.announced_test.profile:
             continue
         if test.entry > candidate.request.entry or _is_lasting_pass(test, candidate):
             yield test
@@ -192,11 +192,11 @@ def _list_valid_tests(candidate: MergeCandidate) -> Iterator[MergeTest]:
 
 def _is_lasting_pass(test: MergeTest, candidate: MergeCandidate) -> bool:
     """Return whether ``test`` counts for a request that it did not run for."""
-    plan = candidate.requested.test_plan
+    announced_test = candidate.requested.announced_test
     if not (test.outcome is MergeTestOutcome.PASSED or test.is_only_of_files):
         return False
     # A list shows only the doubts of the newest test.
-    if test.unchecked_commands or test.lacks_python or _judge_doubts(test, plan):
+    if test.unchecked_commands or test.lacks_python or _judge_doubts(test, announced_test):
         return False
     # The result of the base that excused a failure may be old. A second request may follow a mended machine.
     is_excuse_new = test.unrequested_at is not None and candidate.request.at - test.unrequested_at < MAX_AGE_OF_EXCUSE
@@ -204,8 +204,8 @@ def _is_lasting_pass(test: MergeTest, candidate: MergeCandidate) -> bool:
         return False
     if test.has_stand_ins and test.rehearsal is None:
         return False
-    are_commands_known = bool(test.commands_digest and plan.commands_digest)
-    return not are_commands_known or test.commands_digest == plan.commands_digest
+    are_commands_known = bool(test.commands_digest and announced_test.commands_digest)
+    return not are_commands_known or test.commands_digest == announced_test.commands_digest
 
 
 class FilesAfterMerges:

@@ -7,7 +7,7 @@ from bot.findings.stored import is_exempt_from_tests, list_pull_findings
 from bot.findings.wording import word_finding
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.merge_tests import MergeTestGap, NamedFailures, list_finished_tests
-from bot.state.feature_tables.merges import MergeStage, MergeTestPlan, RequestedPull
+from bot.state.feature_tables.merges import AnnouncedMergeTest, MergeStage, RequestedPull
 from bot.state.model import State
 from bot.text.escape import quote_as_code
 from bot.text.templates import Markdown, MessageTemplates
@@ -17,24 +17,28 @@ _MAX_NAME_CHARS = 200
 _MAX_NAMES_PER_DETAIL = 5
 
 
-def announce_test(pull: IssueId, head: str, plan: MergeTestPlan, audience: Audience, language: Language) -> Markdown:
+def announce_test(
+    pull: IssueId, head: str, announced_test: AnnouncedMergeTest, audience: Audience, language: Language
+) -> Markdown:
     """Say who tests the merge of ``pull`` at ``head`` and what that misses, or why nobody does.
 
     Older requests have none.
     """
     say = _TEXTS[language]
-    if plan.file_checker:
+    if announced_test.file_checker:
         is_exempt = is_exempt_from_tests(pull, head, audience.state, audience.words)
         return say.no_test_needed() if is_exempt else say.file_check_announced()
-    if plan.untested:
+    if announced_test.untested:
         return say.untested_announced(
-            why=plan.untested.value, is_comment=audience.where is not None, is_practice=audience.state.is_practice
+            why=announced_test.untested.value,
+            is_comment=audience.where is not None,
+            is_practice=audience.state.is_practice,
         )
-    if not plan.profile:
+    if not announced_test.profile:
         return Markdown("")
-    announce = say.late_test_announced if plan.comes_late else say.test_announced
+    announce = say.late_test_announced if announced_test.comes_late else say.test_announced
     return Markdown(" ").join(
-        filter(None, (announce(profile=plan.profile), announce_gap(plan.gap, audience, language)))
+        filter(None, (announce(profile=announced_test.profile), announce_gap(announced_test.gap, audience, language)))
     )
 
 

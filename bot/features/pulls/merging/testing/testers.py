@@ -22,9 +22,9 @@ from bot.state.feature_tables.merge_tests import (
 )
 from bot.state.feature_tables.merges import (
     MERGE_REQUESTS,
+    AnnouncedMergeTest,
     MergeRequest,
     MergeStage,
-    MergeTestPlan,
     MergeTestRequest,
     RequestedPull,
     UntestedReason,
@@ -37,9 +37,9 @@ from bot.state.model import State
 MERGE_TEST_KIND = "merge_test"
 
 
-def plan_merge_test(
+def choose_merge_test(
     pull: IssueId, head: str, state: State, *, is_trusted: bool, own_registrations: Sequence[MergeTestRegistration] = ()
-) -> MergeTestPlan:
+) -> AnnouncedMergeTest:
     """Return whose job it is to test the merge of ``pull`` at ``head`` if something has moved.
 
     Work that had a test gets one, whether or not a runner is there. Any other needs a registration.
@@ -47,10 +47,10 @@ def plan_merge_test(
     ``own_registrations`` are those of the command that asks for the merge.
     """
     if not is_trusted:
-        return MergeTestPlan(untested=UntestedReason.UNTRUSTED)
+        return AnnouncedMergeTest(untested=UntestedReason.UNTRUSTED)
     results = get_pull_tests(pull, state).results
     if results and results[-1].only_in_workspace:
-        return MergeTestPlan(untested=UntestedReason.WORKSPACE)
+        return AnnouncedMergeTest(untested=UntestedReason.WORKSPACE)
     repository = str(state.repositories[pull.repo].snapshot.name)
     stored = MERGE_TEST_REGISTRATIONS.of(state)
     registrations = (*own_registrations, *(stored[runner] for runner in sorted(stored)))
@@ -66,12 +66,14 @@ def plan_merge_test(
     shown = find_test_with_proof(pull, head, state)
     doubts = shown.doubts if shown else ()
     if not profile and registrations:
-        return MergeTestPlan(untested=UntestedReason.NO_COMMAND, file_checker=registrations[0].profile, doubts=doubts)
+        return AnnouncedMergeTest(
+            untested=UntestedReason.NO_COMMAND, file_checker=registrations[0].profile, doubts=doubts
+        )
     if not profile:
-        return MergeTestPlan(untested=UntestedReason.NO_RUNNER)
+        return AnnouncedMergeTest(untested=UntestedReason.NO_RUNNER)
     # The command that asks has just read the profile. A stored registration may be of a runner that has crashed.
     digest = _join_digests(profile, repository, own_registrations) or _join_digests(profile, repository, registrations)
-    return MergeTestPlan(profile, gap=find_last_gap(pull, head, state), commands_digest=digest, doubts=doubts)
+    return AnnouncedMergeTest(profile, gap=find_last_gap(pull, head, state), commands_digest=digest, doubts=doubts)
 
 
 def _choose_tester(repository: str, registrations: Sequence[MergeTestRegistration]) -> str:
@@ -159,27 +161,27 @@ def mark_late_tests(pulls: Sequence[RequestedPull], state: State) -> Iterator[Re
     """Yield ``pulls``, with a mark on those that can be tested only after their dependencies are merged."""
     for requested in pulls:
         dependencies = [other for other in pulls if requested.pull in other.dependents]
-        comes_late = bool(requested.test_plan.profile) and _is_code_refused(requested, dependencies, state)
-        yield replace(requested, test_plan=replace(requested.test_plan, comes_late=comes_late))
+        comes_late = bool(requested.announced_test.profile) and _is_code_refused(requested, dependencies, state)
+        yield replace(requested, announced_test=replace(requested.announced_test, comes_late=comes_late))
 
 
 def must_test_later(requested: RequestedPull, unmerged: Sequence[RequestedPull], state: State) -> bool:
     """Return whether the test of ``requested`` comes only after the merge of one of its ``unmerged`` dependencies."""
-    if requested.test_plan.comes_late:
+    if requested.announced_test.comes_late:
         return _is_code_refused(requested, unmerged, state)
     # The list has announced an early test. If that needs a wrapper now, its job waits for one.
     return _has_untrusted_code(unmerged)
 
 
 def _has_untrusted_code(pulls: Sequence[RequestedPull]) -> bool:
-    return any(requested.test_plan.untested is UntestedReason.UNTRUSTED for requested in pulls)
+    return any(requested.announced_test.untested is UntestedReason.UNTRUSTED for requested in pulls)
 
 
 def _is_code_refused(requested: RequestedPull, dependencies: Sequence[RequestedPull], state: State) -> bool:
     """Return whether the tester of ``requested``, as last seen, would be refused the code of ``dependencies``."""
     if not dependencies or _has_untrusted_code(dependencies):
         return bool(dependencies)
-    profile = requested.test_plan.profile
+    profile = requested.announced_test.profile
     pulls = [other.pull for other in dependencies]
     job = describe_test_job(requested.pull, profile, state, pulls)
     last_seen = find_code_origin(profile, [requested.pull, *pulls], state)
@@ -192,14 +194,14 @@ def _is_code_refused(requested: RequestedPull, dependencies: Sequence[RequestedP
     return find_job_obstacle(job, taker) is JobObstacle.WRAPPER
 
 
-def preview_merge_test(pull: IssueId, head: str, state: State) -> MergeTestPlan:
-    """Return the plan of the request that waits to merge ``pull``, or else the one that a new request would get."""
+def preview_merge_test(pull: IssueId, head: str, state: State) -> AnnouncedMergeTest:
+    """Return the test of the request that waits to merge ``pull``, or else the one that a new request would get."""
     match find_merge_request(pull, state):
         case request, requested if requested.stage is MergeStage.WAITING:
-            return MergeTestPlan() if request.skips_tests(requested) else requested.test_plan
+            return AnnouncedMergeTest() if request.skips_tests(requested) else requested.announced_test
         case _:
             is_trusted = is_open_same_repo_pull(pull, state) and not is_by_outsider(pull, state)
-            return plan_merge_test(pull, head, state, is_trusted=is_trusted)
+            return choose_merge_test(pull, head, state, is_trusted=is_trusted)
 
 
 def map_due_tests(state: State) -> dict[IssueId, tuple[MergeRequest, RequestedPull, MergeTestRequest]]:

@@ -236,7 +236,7 @@ def describe_merge(
         replace(
             _make_row(requested_pull, audience, note=halts.get(requested_pull.pull, "")),
             tests_users=any(user.tester for user in requested_pull.outside_users),
-            checks_files=bool(requested_pull.test_plan.file_checker),
+            checks_files=bool(requested_pull.announced_test.file_checker),
             will_stop=prediction is not None and prediction.will_stop(requested_pull.pull),
             is_tested_again=prediction is not None and prediction.will_test_again(requested_pull.pull),
             pins=str(announce_pins(requested_pull, reader, despite_checks=despite_checks)),
@@ -249,7 +249,9 @@ def describe_merge(
             test=""
             if requested_pull.despite_checks
             else str(
-                announce_test(requested_pull.pull, requested_pull.head, requested_pull.test_plan, audience, language)
+                announce_test(
+                    requested_pull.pull, requested_pull.head, requested_pull.announced_test, audience, language
+                )
             ),
         )
         for requested_pull in waive_checks(pulls, waived)
@@ -295,7 +297,7 @@ def _describe_request(request: MergeRequest, reader: PinReader, command: str) ->
 def _shorten_note(requested: RequestedPull, state: State, language: Language) -> str:
     """Return the bare words of a merge whose test has had just the gap that its list announced, or else nothing."""
     gap = find_merged_gap(requested, state)
-    announced = requested.test_plan.gap
+    announced = requested.announced_test.gap
     is_harmful = requested.pull in LANDINGS.of(state) and LANDINGS.of(state)[requested.pull].is_harmful
     if gap is None or announced is None or is_harmful or set(gap.keys) != set(announced.keys):
         return ""
@@ -368,11 +370,11 @@ def _is_as_shown(requested: RequestedPull | None, shown: ShownPull, audience: Au
 
 def _list_gap_keys(requested: RequestedPull, audience: Audience) -> set[str]:
     """Return a key for each thing that the merge of ``requested`` leaves unchecked, or goes ahead despite."""
-    own_keys = requested.test_plan.gap.keys if requested.test_plan.gap else ()
+    own_keys = requested.announced_test.gap.keys if requested.announced_test.gap else ()
     # A list from before ecos had read the changed files has announced the tests of these users.
     spared_keys = ("followers-spared",) if requested.spares_followers else ()
     return list_problem_keys(requested.outside_users, audience.can_name_repo).union(
-        own_keys, spared_keys, requested.test_plan.doubts
+        own_keys, spared_keys, requested.announced_test.doubts
     )
 
 
@@ -442,7 +444,7 @@ def _make_row(requested: RequestedPull, audience: Audience, stage: str = "", not
         base=requested.base,
         stage=stage,
         note=str(note),
-        tester=requested.test_plan.profile,
+        tester=requested.announced_test.profile,
         gap=" ".join(sorted(_list_gap_keys(requested, audience))),
         despite_checks=requested.despite_checks,
     )

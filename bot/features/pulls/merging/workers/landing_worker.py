@@ -76,9 +76,9 @@ class LandingWatcher(FeatureWorker):
             return _NextPoll(FOREVER, None)
         requests = {request.entry for request in MERGE_REQUESTS.of(state).values()}
         news = runs, requests, landing.entry
-        planned = self._next_polls.get(pull)
-        if planned and planned.news == news and context.now < planned.at:
-            return planned
+        scheduled = self._next_polls.get(pull)
+        if scheduled and scheduled.news == news and context.now < scheduled.at:
+            return scheduled
         reads = SharedReads(context.send, context.scheduler.run_concurrently)
         await read_ahead_for_landing(pull, landing, state, reads)
         try:

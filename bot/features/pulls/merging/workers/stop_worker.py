@@ -69,16 +69,16 @@ class StopWatcher(FeatureWorker):
             return None
         min_pause = MIN_PAUSE * (1 + len(request.pulls) // PULLS_PER_PAUSE)
         news = _collect_news(request, state)
-        planned = self._next_polls.get(item)
-        if planned is None or planned.news != news:
+        scheduled = self._next_polls.get(item)
+        if scheduled is None or scheduled.news != news:
             soon = Instant(context.now + min_pause)
-            planned = _NextPoll(min(soon, planned.at) if planned else soon, news, context.now)
-        if context.now < planned.at:
-            return planned
+            scheduled = _NextPoll(min(soon, scheduled.at) if scheduled else soon, news, context.now)
+        if context.now < scheduled.at:
+            return scheduled
         with suppress(Outage):  # The stops stay as they are until the next poll.
             await self._log_changed_stops(item, request)
-        pause = max(min((context.now - planned.news_at) // 4, MAX_PAUSE), min_pause)
-        return _NextPoll(Instant(context.now + pause), news, planned.news_at)
+        pause = max(min((context.now - scheduled.news_at) // 4, MAX_PAUSE), min_pause)
+        return _NextPoll(Instant(context.now + pause), news, scheduled.news_at)
 
     async def _log_changed_stops(self, item: IssueId, request: MergeRequest) -> None:
         """Predict a new request for ``item``, and log each stop that differs from the known one. Raises Outage."""

@@ -100,13 +100,13 @@ def _attach_candidate(task: WriteTask, action: MergePull, audience: Audience) ->
     request = MERGE_REQUESTS.of(state)[action.asked]
     now = audience.now or state.recorded_at
     unrestricted_audience = Audience(state, audience.words, audience.pages, None, now)
-    return replace(task, plan=MergeCandidate(request, requested, unrestricted_audience, now))
+    return replace(task, write_input=MergeCandidate(request, requested, unrestricted_audience, now))
 
 
 async def _perform_merge_step(task: WriteTask) -> WriteResult:
     """Judge the pull request again, and if the step is still right, merge it or mark it as ready."""
     action = task.action
-    candidate = task.plan
+    candidate = task.write_input
     assert isinstance(action, MergePull), "no other action is written here"
     if not isinstance(candidate, MergeCandidate):  # A newer request has replaced this one.
         return NOTHING_SENT

@@ -22,11 +22,11 @@ from bot.state.feature_tables.landings import LANDINGS, BranchHealth, BranchObse
 from bot.state.feature_tables.merge_tests import MERGE_TESTS, MergedFiles, MergeTest, MergeTestOutcome
 from bot.state.feature_tables.merges import (
     MERGE_REQUESTS,
+    AnnouncedMergeTest,
     LibraryPin,
     MergeCause,
     MergeNote,
     MergeRequest,
-    MergeTestPlan,
     MergeTestRequest,
     RequestedPull,
 )
@@ -66,7 +66,7 @@ async def lease_merge_test(last_test_entry=0):
     order = MergeTestRequest(((LIBRARY_PULL, "library"), (PULL, "head")), after=last_test_entry)
     state = build_state(
         *build_agent_rows(),
-        request_merge(note=MergeNote(MergeCause.TEST_DUE, test=order), test_plan=MergeTestPlan(PROFILE)),
+        request_merge(note=MergeNote(MergeCause.TEST_DUE, test=order), announced_test=AnnouncedMergeTest(PROFILE)),
         (MERGE_TESTS, PULL, (MergeTest(MergeTestOutcome.PASSED, (), entry=last_test_entry),)),
     )
     kind = MergeTestJobs(RecordingCalls(), None)

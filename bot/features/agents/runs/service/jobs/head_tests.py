@@ -17,7 +17,7 @@ from bot.features.agents.runs.head_tests.scheduling import (
     list_due_pulls,
 )
 from bot.features.agents.runs.service.jobs.merge_tests import MergeTestJobs, build_test_job
-from bot.features.pulls.merging.testing.testers import plan_merge_test
+from bot.features.pulls.merging.testing.testers import choose_merge_test
 from bot.findings.foreign_commits import is_head_test_due
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.jobs.board import Lease
@@ -52,10 +52,13 @@ class HeadTestJobs(MergeTestJobs):
         test_request = find_head_test_request(pull, state)
         if test_request is None or not self.is_wanted(caller, lease):
             return None
-        plan = plan_merge_test(pull, test_request.head, state, is_trusted=True)
+        announced_test = choose_merge_test(pull, test_request.head, state, is_trusted=True)
         merge_test_request = MergeTestRequest(list_tried_heads(pull, test_request.head, state), test_request.entry)
         job = build_test_job(
-            RequestedPull(pull, test_request.head, "", test_plan=plan), merge_test_request, test_request.entry, caller
+            RequestedPull(pull, test_request.head, "", announced_test=announced_test),
+            merge_test_request,
+            test_request.entry,
+            caller,
         )
         return replace(job, is_asked=test_request.is_asked)
 

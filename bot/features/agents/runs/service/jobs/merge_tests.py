@@ -52,20 +52,20 @@ class MergeTestJobs(JobKind[types.ReportMergeTest]):
         state = view.state
         due_tests = map_due_tests(state)
         for pull, (request, requested, test_request) in due_tests.items():
-            plan = requested.test_plan
+            announced_test = requested.announced_test
             dependencies = [other for other, _ in test_request.heads[:-1]]
-            job = describe_test_job(pull, plan.job_owner, state, dependencies)
+            job = describe_test_job(pull, announced_test.job_owner, state, dependencies)
             repository = str(state.repositories[pull.repo].snapshot.name)
             yield replace(
                 job,
-                commands=job.commands or TestedCommands(repository, plan.commands_digest),
+                commands=job.commands or TestedCommands(repository, announced_test.commands_digest),
                 requests=tuple(list_merge_requests(pull, request.by, request.at, state)),
                 version=repr((request.entry, test_request)),
                 # Without a runner, a merge goes on without the check of its files.
-                awaited_since=request.at if plan.profile else None,
+                awaited_since=request.at if announced_test.profile else None,
             )
         for request, requested in list_moving_pulls(state, view.now):
-            profile = requested.test_plan.job_owner
+            profile = requested.announced_test.job_owner
             if profile and requested.pull not in due_tests and not request.skips_tests(requested):
                 yield replace(describe_test_job(requested.pull, profile, state), readiness=Readiness.COMING)
 
@@ -109,7 +109,7 @@ def _read_script_task(requested: RequestedPull, caller: Caller) -> str | None:
         return None
     has_moved_pins = any(result.moved_from for result in get_pull_tests(pull, state).results)
     script = find_script(issue, state)
-    is_tested_by_script = script == requested.test_plan.job_owner and script not in (COPY_PROFILE, REVERT_PROFILE)
+    is_tested_by_script = script == requested.announced_test.job_owner and script not in (COPY_PROFILE, REVERT_PROFILE)
     if not is_tested_by_script or has_moved_pins or has_foreign_commits(pull, requested.head, state):
         return None
     snapshot = state.items[issue]
@@ -135,7 +135,7 @@ def build_test_job(
         pull_request=f"{repository}#{pull.number}",
         repository=str(repository),
         number=pull.number,
-        profile=requested.test_plan.job_owner,
+        profile=requested.announced_test.job_owner,
         base=requested.base,
         heads=tuple(
             types.PullHead(other.repo, other.number, head)
@@ -152,7 +152,7 @@ def build_test_job(
         commits_before_plan=tuple(row for row in test_request.commits_before_plan if row[0] in caller.sees),
         judges_foreign_commits=has_foreign_commits(pull, requested.head, state),
         runner_commits=tuple(sorted(list_runner_commits(pull, state))),
-        expects_commands=bool(requested.test_plan.profile),
+        expects_commands=bool(requested.announced_test.profile),
         script_task=script_task,
     )
 

@@ -43,7 +43,7 @@ class PinRehearsalJobs(MergeTestJobs):
                     yield replace(job, kind=self.name, needs_grant=False, readiness=Readiness.COMING)
             elif (requested := _find_due_rehearsal(pull, state)) and _is_settled(pull, libraries, view):
                 yield replace(
-                    describe_test_job(pull, requested.test_plan.profile, state, libraries),
+                    describe_test_job(pull, requested.announced_test.profile, state, libraries),
                     kind=self.name,
                     requests=tuple(list_test_requests(pull, state)),
                     version=repr((heads, find_last_test_entry(pull, state))),
@@ -64,7 +64,7 @@ def _find_due_rehearsal(pull: IssueId, state: State) -> RequestedPull | None:
         return None
     head = state.head_commits[pull]
     plan = preview_merge_test(pull, head, state)
-    return RequestedPull(pull, head, "", test_plan=plan) if plan.profile else None
+    return RequestedPull(pull, head, "", announced_test=plan) if plan.profile else None
 
 
 def _is_settled(pull: IssueId, libraries: list[IssueId], view: JobView) -> bool:

@@ -1,4 +1,4 @@
-"""Plans a leader's next safe step towards the wanted set of voters (§4.2.1, §4.2.2).
+"""Chooses a leader's next safe step towards the wanted set of voters (§4.2.1, §4.2.2).
 
 Nothing here changes the state of a member.
 """
@@ -16,7 +16,7 @@ MAX_LAG_ENTRIES = 1_024
 """How many committed entries a member may lack and still count as caught up. Under load it never has them all."""
 
 
-def plan_next_step(member: RaftMember, wanted: NodeSet, connected: NodeSet) -> MembershipChange | NodeId | None:
+def choose_next_step(member: RaftMember, wanted: NodeSet, connected: NodeSet) -> MembershipChange | NodeId | None:
     """Return a membership change to propose, a member to hand the leadership to, or None if there is nothing
     to do now.
     """

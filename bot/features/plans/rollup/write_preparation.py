@@ -66,7 +66,7 @@ def prepare_roll_up_task(task: WriteTask, action: RefreshItemAspect, audience: A
         text=text,
         comment=own_comment.comment if own_comment else None,
         anew=not all(_may_stay_in_edit_history(repo, action.item, audience) for repo in named_repos),
-        plan=write_input,
+        write_input=write_input,
     )
 
 

@@ -72,12 +72,12 @@ class EarlierSuite:
 
 def list_unread_files(change: Change) -> list[str]:
     """Return the paths whose contents ``change`` still lacks. Add them and ask again: a script may name more."""
-    plan_earlier_suite(change)
+    prepare_earlier_suite(change)
     commits = (change.before, change.after)
     return sorted({path for files in commits for path in files.requested - files.contents.keys()})
 
 
-def plan_earlier_suite(change: Change) -> EarlierSuite:
+def prepare_earlier_suite(change: Change) -> EarlierSuite:
     """Return what ``change`` does to the tests. It must have no unread files."""
     # Only the parent's scripts are followed: else a commit could declare its code a script, and have it put back.
     steps = trace_commands(change.commands, change.before)
