@@ -15,7 +15,7 @@ from bot.config.installation import add_installation_to_environment
 from bot.config.normalization import normalize_environment
 from bot.config.settings_file import merge_settings_file, read_settings_file
 from bot.config.variables import KEEP_AWAKE_VARIABLE, get_data_dir, read_variables_with_defaults
-from bot.preflight.told_causes import ToldCauses
+from bot.runner_api.preflight.told_causes import ToldCauses
 from bot.system.optional_packages import hide_packages
 from bot.system.terminal import has_terminal
 

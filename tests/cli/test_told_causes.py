@@ -4,10 +4,17 @@ from copy import replace
 
 from bot.cli.agents.run_screen import print_event
 from bot.cli.plans.approval import _show_preflight
-from bot.preflight.told_causes import ToldCauses
 from bot.record.clients import AgentAttemptEnding
 from bot.runner.parts import RunnerEvent
-from bot.runner_api.preflight import BaseTest, CommandOutcome, CommandResult, Preflight, PreflightObstacle, Problem
+from bot.runner_api.preflight.report import (
+    BaseTest,
+    CommandOutcome,
+    CommandResult,
+    Preflight,
+    PreflightObstacle,
+    Problem,
+)
+from bot.runner_api.preflight.told_causes import ToldCauses
 
 CAUSE = "bubblewrap hides the program uv"
 NOT_RUN = BaseTest("kilo", "acme/api", "main", outcome="not-run", detail=CAUSE)

@@ -16,7 +16,7 @@ from bot.lab.sandbox import acts
 from bot.record.action import WithdrawOwnComment
 from bot.record.inbound import ItemRefreshSweepDue
 from bot.record.payload import Parked, PermanentWriteRefusal, Received
-from bot.runner_api.preflight import CommandLines
+from bot.runner_api.preflight.report import CommandLines
 from bot.state.fold.refusals import record_refusal
 from tests.dashboard.night_harness import Work, play_night
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts

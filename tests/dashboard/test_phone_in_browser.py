@@ -10,8 +10,8 @@ from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import EarlierTestsCheck, EarlierTestsOutcome, ModelReview, ReviewObjection
 from bot.runner_api.agent_tools import Ask
-from bot.runner_api.preflight import BaseTest, ExpectedCommands, PreflightRequest
-from bot.runner_api.preflight_jobs import BaseState, BaseTestResult, MachineReport
+from bot.runner_api.preflight.jobs import BaseState, BaseTestResult, MachineReport
+from bot.runner_api.preflight.report import BaseTest, ExpectedCommands, PreflightRequest
 from tests.dashboard.browser_harness import browse_as
 from tests.dashboard.browser_harness import chromium as chromium
 from tests.dashboard.night_harness import NightHarness, Work

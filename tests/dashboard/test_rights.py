@@ -38,7 +38,7 @@ from bot.record.draft import DraftPurpose
 from bot.record.link import Provenance
 from bot.record.observed import STAND_IN_USER_ID
 from bot.record.policy import Agent
-from bot.runner_api.preflight import CommandLines, CommandSearch
+from bot.runner_api.preflight.report import CommandLines, CommandSearch
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview

@@ -13,7 +13,7 @@ from bot.features.oversight.preflight.operations import CHECK
 from bot.lab.runs.lab import PROFILE, USER, run_lab, shop
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
-from bot.runner_api.preflight import PreflightRequest, Problem
+from bot.runner_api.preflight.report import PreflightRequest, Problem
 from tests.end_to_end.process import ecos
 from tests.runner.attempts_harness import list_attempt_endings
 

@@ -9,11 +9,11 @@ from bot.basics.vocabulary import RepoName
 from bot.features.oversight.preflight.operations import CHECK
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
-from bot.preflight.texts import describe_obstacle, describe_settings
 from bot.record.looks import CopySource, CopyState, LookQuestion
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.plan_checkout.targets import fetch_target
-from bot.runner_api.preflight import PreflightRequest, Problem
+from bot.runner_api.preflight.report import PreflightRequest, Problem
+from bot.runner_api.preflight.texts import describe_obstacle, describe_settings
 from tests.runner.git.origin import commit_files, run_git_command
 from tests.runner.looks.harness import find_repo, look
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine

@@ -12,11 +12,11 @@ from bot.cli.up.agent import parse_agent_choice
 from bot.dashboard.starting.command_rows import list_repository_rows
 from bot.lab.runs.lab import PROFILE, USER, shop
 from bot.lab.sandbox import acts
-from bot.preflight.texts import describe_settings
 from bot.runner.agents.profiles import load_script
 from bot.runner.jobs.offered_profiles import offer_profile
 from bot.runner.slots import AgentRunner
-from bot.runner_api.preflight import ExpectedAgent, ExpectedCommands, Preflight
+from bot.runner_api.preflight.report import ExpectedAgent, ExpectedCommands, Preflight
+from bot.runner_api.preflight.texts import describe_settings
 from bot.runner_api.runs import Next, ProfileLimits
 from tests.runner.machine import open_machine
 from tests.runner_calls import EVERYBODY

@@ -62,7 +62,7 @@ from bot.record.session import TASK_KINDS, NoteKind
 from bot.runner.copies import errors
 from bot.runner_api.activity import ActivityKind
 from bot.runner_api.looks import LookFailure
-from bot.runner_api.preflight import CommandOutcome, Problem
+from bot.runner_api.preflight.report import CommandOutcome, Problem
 from bot.runner_api.runs import LimitName
 from bot.state.feature_tables import orders
 from bot.state.feature_tables.attempts import InterventionReason
@@ -237,11 +237,11 @@ WALKS: dict[str, Iterable[str]] = {
     "orchestrator/say:state:value": ItemState,
     "orchestrator/say:unmirrored:end": MIRROR_FAILURES,
     "orchestrator/say:verb:relation": Relation,
-    "preflight:base_test:outcome": _BASE_TESTS,
-    "preflight:command_outcome:outcome": CommandOutcome,
-    "preflight:finding:problem": Problem,
-    "preflight:limit:name": get_args(LimitName),
-    "preflight:refusal:reason": (
+    "runner_api/preflight:base_test:outcome": _BASE_TESTS,
+    "runner_api/preflight:command_outcome:outcome": CommandOutcome,
+    "runner_api/preflight:finding:problem": Problem,
+    "runner_api/preflight:limit:name": get_args(LimitName),
+    "runner_api/preflight:refusal:reason": (
         "invisible",
         "masked",
         "open-quote",
@@ -250,7 +250,7 @@ WALKS: dict[str, Iterable[str]] = {
         "in-profile",
         "changed-meanwhile",
     ),
-    "preflight:search:stage": ("running", "found", "nothing", "failed"),
+    "runner_api/preflight:search:stage": ("running", "found", "nothing", "failed"),
     "runner/copies:refusal:reason": errors.RefusalReason,
     "work:reason:why": ReasonKind,
     "work:taken:stage": ClaimStage,

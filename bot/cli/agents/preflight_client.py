@@ -12,8 +12,8 @@ from bot.config.normalization import normalize_environment
 from bot.config.settings_file import merge_settings_file
 from bot.features.oversight.preflight.operations import BASE_TESTS, CHECK
 from bot.messaging.jsonrpc import Nothing
-from bot.runner_api.preflight import BaseTest, Preflight, PreflightObstacle, PreflightRequest, Problem
-from bot.runner_api.preflight_jobs import BASE_TEST_KIND, PREFLIGHT_KIND
+from bot.runner_api.preflight.jobs import BASE_TEST_KIND, PREFLIGHT_KIND
+from bot.runner_api.preflight.report import BaseTest, Preflight, PreflightObstacle, PreflightRequest, Problem
 from bot.system.event_loop import new_event_loop
 from bot.system.tasks import cancel_and_wait
 

@@ -32,7 +32,6 @@ from bot.cli.terminal import json_option, pass_settings
 from bot.config.variables import is_in_practice, read_variables_with_defaults
 from bot.features.agents.runs.operations import IS_PLAN, PREVIEW, TOGETHER
 from bot.messaging.jsonrpc import Nothing
-from bot.preflight.texts import describe_obstacle
 from bot.record.plain import from_plain, to_plain
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import AgentLaunchProfile, ProfileLoader, build_profile_loader, load_profiles
@@ -48,6 +47,7 @@ from bot.runner.slots import AgentRunner
 from bot.runner_api import runs
 from bot.runner_api.agent_tools import ContextReport
 from bot.runner_api.operations import BASE_BRANCHES, ENROLL
+from bot.runner_api.preflight.texts import describe_obstacle
 from bot.system.signals import add_stop_signal_handler
 from bot.system.terminal import shell_join
 from bot.toolchains.project_command import ProjectCommand

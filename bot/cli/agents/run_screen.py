@@ -19,12 +19,12 @@ from bot.cli.output.formatting import collapse_whitespace, replace_hidden_charac
 from bot.cli.output.markdown import is_stdout_terminal
 from bot.cli.output.styled import build_cell, create_console
 from bot.cli.output.times import format_local_time, localize_times
-from bot.preflight.told_causes import ToldCauses
 from bot.record.clients import BASE_FAULTS, AgentAttemptEnding
 from bot.runner.agents.activity import list_trackers
 from bot.runner.attempt.executor import AttemptExecutor
 from bot.runner.parts import RunnerEvent
 from bot.runner.slots import AgentRunner
+from bot.runner_api.preflight.told_causes import ToldCauses
 from bot.system.tasks import cancel_and_wait
 from bot.system.terminal import substitute_program_name
 

@@ -24,7 +24,7 @@ from bot.github.port import TOKEN_REFUSED_PHRASE
 from bot.github.registration import RATE_LIMIT_PATH, SCOPES_HEADER, TOKEN_EXPIRY_HEADER, USER_PATH
 from bot.orchestrator.runtime.recovery import recover_state
 from bot.orchestrator.why.bot_report import BotReport
-from bot.preflight.rights import find_missing_scopes
+from bot.runner_api.preflight.rights import find_missing_scopes
 from bot.state.model import State
 
 FINE_GRAINED_PERMISSIONS = (

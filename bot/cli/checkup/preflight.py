@@ -7,15 +7,15 @@ from bot.cli.agents.preflight_client import PreflightClient
 from bot.cli.checkup.diagnosis import Diagnosis, report_ok, report_skipped, report_warning, report_wrong
 from bot.cli.checkup.profiles import list_missing_agent_variables
 from bot.cli.output.formatting import print_safe_text
-from bot.preflight.texts import (
+from bot.runner_api.preflight.report import BaseTest, CommandOutcome, PreflightObstacle, PreflightRequest, Problem
+from bot.runner_api.preflight.texts import (
     describe_base_test,
     describe_command_result,
     describe_obstacle,
     describe_other_clone,
     describe_settings,
 )
-from bot.preflight.told_causes import ToldCauses
-from bot.runner_api.preflight import BaseTest, CommandOutcome, PreflightObstacle, PreflightRequest, Problem
+from bot.runner_api.preflight.told_causes import ToldCauses
 
 _SCOPE_PROBLEMS = (Problem.NO_REPO_SCOPE, Problem.PUBLIC_SCOPE_ONLY, Problem.NO_WORKFLOW_SCOPE)
 _PROBLEMS_OF_OTHER_CHECKS = (Problem.PAUSED, Problem.APP_PERMISSION, Problem.OTHER_VERSION)

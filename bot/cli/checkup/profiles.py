@@ -12,8 +12,6 @@ from bot.cli.checkup.diagnosis import Diagnosis, report_ok, report_warning, repo
 from bot.config.variables import AGENT_VARIABLE
 from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.runs.service.obstacle_texts import explain_pause
-from bot.preflight.texts import describe_obstacle
-from bot.preflight.told_causes import ToldCauses
 from bot.runner.agents.fence.bubblewrap import find_start_problem
 from bot.runner.agents.installed_programs import explain_hidden_programs
 from bot.runner.agents.launch import LaunchSpec
@@ -25,7 +23,9 @@ from bot.runner.agents.profiles import (
     locate_user_profiles,
 )
 from bot.runner.agents.variables.gathering import list_missing_variables
-from bot.runner_api.preflight import PreflightObstacle
+from bot.runner_api.preflight.report import PreflightObstacle
+from bot.runner_api.preflight.texts import describe_obstacle
+from bot.runner_api.preflight.told_causes import ToldCauses
 from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS
 from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.model import State

@@ -19,11 +19,11 @@ from bot.config.variables import get_data_dir, read_variables_with_defaults
 from bot.features.oversight.preflight.operations import CHECK_SERVER
 from bot.features.oversight.preflight.server_report import RunnerSetup, ServerReport
 from bot.messaging.jsonrpc import Nothing
-from bot.preflight.told_causes import ToldCauses
 from bot.runner.agents.profiles import load_accepted_tests, load_profiles
 from bot.runner.git.program import check_git_version
 from bot.runner_api.consent import advise_naming
 from bot.runner_api.operations import BASE_BRANCHES
+from bot.runner_api.preflight.told_causes import ToldCauses
 from bot.state.feature_tables.job_waits import JobObstacle
 
 ROUTE_TIMEOUT_SECONDS = 10

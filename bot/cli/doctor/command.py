@@ -54,7 +54,7 @@ from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.runtime.recovery import recover_state
 from bot.orchestrator.why.bot_report import BotReport
 from bot.orchestrator.why.waits import IN_PROGRESS_REASON, STOPPED_BOT_REPORT, PendingWork, list_pending_work
-from bot.preflight.told_causes import ToldCauses
+from bot.runner_api.preflight.told_causes import ToldCauses
 from bot.state.backlog import BacklogKind
 from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE, is_standing_back
 from bot.state.model import State

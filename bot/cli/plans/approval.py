@@ -30,10 +30,15 @@ from bot.features.plans.drafts.needs import list_candidate_drafts
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.features.plans.drafts.texts import TEXTS as DRAFT_TEXTS
 from bot.orchestrator.inputs import name_lookup
-from bot.preflight.texts import describe_base_test, describe_obstacle, describe_settings, join_repeated_obstacles
-from bot.preflight.told_causes import ToldCauses
 from bot.record.draft import CrewFault, DraftPurpose
-from bot.runner_api.preflight import BaseTest, Preflight, PreflightRequest, Problem
+from bot.runner_api.preflight.report import BaseTest, Preflight, PreflightRequest, Problem
+from bot.runner_api.preflight.texts import (
+    describe_base_test,
+    describe_obstacle,
+    describe_settings,
+    join_repeated_obstacles,
+)
+from bot.runner_api.preflight.told_causes import ToldCauses
 from bot.runner_api.runs import Together
 from bot.state.views import get_issue_ref
 from bot.system.terminal import has_terminal, substitute_program_name

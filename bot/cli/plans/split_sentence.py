@@ -33,7 +33,7 @@ from bot.features.agents.plan_files.typed_text import clean_typed_text
 from bot.features.agents.proposals.comment import split_lines_and_code_blocks
 from bot.features.agents.split.choice.selectors import LeftOutReason
 from bot.features.agents.split.choice.words import split_repository_names
-from bot.runner_api.preflight import PreflightRequest
+from bot.runner_api.preflight.report import PreflightRequest
 from bot.system.terminal import get_program_name, has_terminal, shell_join
 from bot.work.batches import MAX_NAMED_OPEN_ISSUES
 

@@ -18,14 +18,14 @@ from bot.crews.settings import EXTRACTIVE
 from bot.github.app_auth import UserAuth
 from bot.lab.examples.example import Example, build_profile, install_profile
 from bot.lab.runs.lab import PROFILE
-from bot.preflight.rights import check_token_scopes
-from bot.preflight.texts import describe_obstacle
 from bot.record.policy import RepositorySelection
 from bot.runner.git.clone import add_credentials
 from bot.runner.git.program import Git
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.github.sender import RunnerGitHub
-from bot.runner_api.preflight import Problem
+from bot.runner_api.preflight.report import Problem
+from bot.runner_api.preflight.rights import check_token_scopes
+from bot.runner_api.preflight.texts import describe_obstacle
 
 AGENT_LABEL = "on hold"
 """The label of the trial's issues. It keeps the agents of the person's own ecos away, even if they need no label."""

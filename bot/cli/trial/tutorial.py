@@ -33,7 +33,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.runner.agents.profiles import build_profile_loader, load_profile
 from bot.runner.profiles.enrolment import enroll_profile
 from bot.runner_api.agent_tools import Answer
-from bot.runner_api.preflight import PreflightRequest
+from bot.runner_api.preflight.report import PreflightRequest
 from bot.runner_api.runs import Together
 from bot.state.feature_tables.merges import MergeStage
 from bot.state.views import get_issue_ref

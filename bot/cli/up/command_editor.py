@@ -15,7 +15,7 @@ from bot.runner.agents.profiles import locate_accepted_tests
 from bot.runner.profiles.proposed_tests import ProposedTests
 from bot.runner.profiles.recorded import load_local_script
 from bot.runner.profiles.saved_commands import save_change
-from bot.runner_api.preflight import CommandChange, ProposedCommands
+from bot.runner_api.preflight.report import CommandChange, ProposedCommands
 
 
 class LocalCommandEditor:

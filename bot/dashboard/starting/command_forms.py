@@ -7,8 +7,8 @@ from bot.dashboard.page import Forbidden, NotFound, Request, Viewer
 from bot.dashboard.starting.buttons import act_as_operator
 from bot.dashboard.translation import message
 from bot.features.oversight.preflight.tools.service import CommandEditor, PreflightService
-from bot.preflight.texts import CommandsRefused
-from bot.runner_api.preflight import CommandChange, CommandLines, CommandSearch, SearchRequest
+from bot.runner_api.preflight.report import CommandChange, CommandLines, CommandSearch, SearchRequest
+from bot.runner_api.preflight.texts import CommandsRefused
 
 _VERSION_PREFIX = "commands-version:"
 _ONLY_OPERATOR_MESSAGE = message("Only the person who runs ecos up may accept or change test commands.")

@@ -6,13 +6,7 @@ from dataclasses import dataclass
 
 from bot.basics.vocabulary import Language
 from bot.dashboard.starting.command_forms import format_form_key, list_edited_commands
-from bot.preflight.texts import (
-    describe_base_test,
-    describe_command_outcome,
-    describe_search,
-    list_accepting_words,
-)
-from bot.runner_api.preflight import (
+from bot.runner_api.preflight.report import (
     BaseTest,
     CommandLines,
     CommandResult,
@@ -20,6 +14,12 @@ from bot.runner_api.preflight import (
     ExpectedCommands,
     Preflight,
     ProposedCommands,
+)
+from bot.runner_api.preflight.texts import (
+    describe_base_test,
+    describe_command_outcome,
+    describe_search,
+    list_accepting_words,
 )
 from bot.system.terminal import shell_join
 

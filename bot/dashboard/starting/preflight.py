@@ -14,7 +14,8 @@ from bot.dashboard.starting.command_forms import handle_command_buttons, list_vi
 from bot.dashboard.starting.command_rows import RepositoryRow, list_repository_rows
 from bot.dashboard.translation import message
 from bot.features.oversight.review.data import NamedItem
-from bot.preflight.texts import (
+from bot.runner_api.preflight.report import PreflightRequest, Problem, ProposedCommands
+from bot.runner_api.preflight.texts import (
     describe_base_test,
     describe_obstacle,
     describe_other_clone,
@@ -22,8 +23,7 @@ from bot.preflight.texts import (
     describe_search,
     describe_settings,
 )
-from bot.preflight.time_limit import QUICK_CHECK_SECONDS
-from bot.runner_api.preflight import PreflightRequest, Problem, ProposedCommands
+from bot.runner_api.preflight.time_limit import QUICK_CHECK_SECONDS
 from bot.system.tasks import wait_for
 
 

@@ -4,9 +4,9 @@ import re
 from collections.abc import Iterable, Sequence
 
 from bot.config.values import quote_for_error
-from bot.preflight.texts import CommandsRefused
 from bot.runner.agents.profile_keys import RepositorySteps
-from bot.runner_api.preflight import CommandLines
+from bot.runner_api.preflight.report import CommandLines
+from bot.runner_api.preflight.texts import CommandsRefused
 from bot.system.terminal import shell_join, shell_quote, shell_split
 from bot.text.secrets import MASK, SecretScanner
 from bot.toolchains.project_command import ProjectCommand, needs_shell, normalize_folder

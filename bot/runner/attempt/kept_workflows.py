@@ -3,13 +3,13 @@
 from contextlib import suppress
 
 from bot.basics.errors import Outage
-from bot.preflight.rights import check_token_scopes
 from bot.record.clients import AgentAttemptEnding
 from bot.runner.git.push_errors import WorkflowsUnapproved
 from bot.runner.git.workflows import needs_workflow_right
 from bot.runner.parts import RunnerParts
 from bot.runner.result import AttemptResult
-from bot.runner_api.preflight import Problem
+from bot.runner_api.preflight.report import Problem
+from bot.runner_api.preflight.rights import check_token_scopes
 from bot.runner_api.runs import AttemptSpec
 from bot.text.exact_diff import MAX_EXACT_DIFF_CHARS
 

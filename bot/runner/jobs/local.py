@@ -21,7 +21,7 @@ from bot.runner.profiles.isolation import isolate_if_possible
 from bot.runner.profiles.recorded import load_local_profile, load_local_script
 from bot.runner_api.consent import WorksFor
 from bot.runner_api.jobs import MACHINE_PROFILE, MAX_PROFILES_PER_RUNNER, OfferedProfile, WaitingJob
-from bot.runner_api.preflight_jobs import BASE_TEST_KIND, PREFLIGHT_KIND
+from bot.runner_api.preflight.jobs import BASE_TEST_KIND, PREFLIGHT_KIND
 from bot.runner_api.runs import MAX_OUTPUT_CHARS
 
 _CHECK_KINDS = (PREFLIGHT_KIND, BASE_TEST_KIND)

@@ -11,7 +11,6 @@ from typing import Literal
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import RepoName
-from bot.preflight.texts import describe_obstacle
 from bot.runner.agents import launch
 from bot.runner.agents.installed_programs import explain_hidden_programs
 from bot.runner.agents.profiles import AgentLaunchProfile
@@ -21,6 +20,7 @@ from bot.runner.blame import probe
 from bot.runner.git.clone import BareClone
 from bot.runner.git.program import Git, GitFailed
 from bot.runner.github.pulls import PullRequestClient
+from bot.runner_api.preflight.texts import describe_obstacle
 
 MAX_SILENCE_SECONDS = 120
 """How long the agent may print nothing during the check.

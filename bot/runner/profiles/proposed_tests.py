@@ -15,7 +15,6 @@ from bot.basics.vocabulary import RepoName
 from bot.config.policy import read_policy
 from bot.config.variables import read_variables_with_defaults
 from bot.github.port import GitHub
-from bot.preflight.texts import describe_obstacle
 from bot.runner.agents.accepted_tests import add_accepted_commands
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import (
@@ -27,7 +26,8 @@ from bot.runner.agents.profiles import (
 from bot.runner.agents.usable_programs import is_program_usable
 from bot.runner.github.pulls import UnreadableRepository
 from bot.runner.profiles.command_proposals import fetch_proposal
-from bot.runner_api.preflight import PreflightObstacle, Problem
+from bot.runner_api.preflight.report import PreflightObstacle, Problem
+from bot.runner_api.preflight.texts import describe_obstacle
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.proposals.selection import CommandList, Selection
 from bot.toolchains.suites.task_files import PRE_COMMIT_FILE

@@ -4,7 +4,6 @@ from collections.abc import Mapping, Sequence
 from copy import replace
 from pathlib import Path
 
-from bot.preflight.texts import CommandsRefused
 from bot.runner.agents.accepted_tests import replace_accepted_commands
 from bot.runner.agents.command_lines import format_command_lines, parse_command_lines
 from bot.runner.agents.known_secrets import gather_secrets
@@ -13,7 +12,8 @@ from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import AgentLaunchProfile, build_plain_profile, load_accepted_tests
 from bot.runner.folder import Folder
 from bot.runner.profiles.recorded import load_local_profile
-from bot.runner_api.preflight import CommandChange, ExpectedCommands
+from bot.runner_api.preflight.report import CommandChange, ExpectedCommands
+from bot.runner_api.preflight.texts import CommandsRefused
 from bot.toolchains.project_command import ProjectCommand
 
 

@@ -26,7 +26,7 @@ from bot.runner.testing.env_examples import list_unlisted_env_files
 from bot.runner.testing.memory import RESULT_LIFETIME_SECONDS
 from bot.runner.testing.other_clones import list_tests_of_other_clone
 from bot.runner.testing.results import CommandRun, SuiteRun
-from bot.runner_api.preflight import BaseTest, CommandOutcome, CommandResult
+from bot.runner_api.preflight.report import BaseTest, CommandOutcome, CommandResult
 from bot.text.secrets import SecretScanner
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.uncovered_projects import list_uncovered_folders

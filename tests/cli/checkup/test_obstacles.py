@@ -2,8 +2,8 @@
 
 from bot.cli.checkup.diagnosis import report_ok, report_warning
 from bot.cli.checkup.preflight import report_preflight_obstacle
-from bot.preflight.texts import describe_obstacle
-from bot.runner_api.preflight import PreflightObstacle, Problem
+from bot.runner_api.preflight.report import PreflightObstacle, Problem
+from bot.runner_api.preflight.texts import describe_obstacle
 
 
 def test_missing_adoption_is_no_warning():

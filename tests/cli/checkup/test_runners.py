@@ -11,8 +11,8 @@ from bot.cli.init.files import save_settings
 from bot.features.oversight.preflight.operations import CHECK_SERVER
 from bot.features.oversight.preflight.server_report import RunnerSetup, ServerReport
 from bot.messaging.jsonrpc import Nothing
-from bot.preflight.told_causes import ToldCauses
 from bot.runner_api.operations import NEXT
+from bot.runner_api.preflight.told_causes import ToldCauses
 from bot.runner_api.runs import Next
 from bot.state.feature_tables.job_waits import JobObstacle
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle

@@ -9,7 +9,7 @@ from bot.basics.errors import UserMistake
 from bot.cli.plans import approval
 from bot.features.agents.proposals.comment import WrittenIssue
 from bot.features.plans.drafts.commands import Approve
-from bot.runner_api.preflight import Preflight, PreflightObstacle, Problem
+from bot.runner_api.preflight.report import Preflight, PreflightObstacle, Problem
 
 STEP_BETWEEN = PreflightObstacle(Problem.STEP_BETWEEN, "N2", "N3")
 QUESTION = "Approve it with that step?"

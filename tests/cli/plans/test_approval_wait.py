@@ -7,7 +7,7 @@ import pytest
 
 from bot.basics.errors import UserMistake
 from bot.cli.plans.approval import confirm_base_tests
-from bot.runner_api.preflight import BaseTest
+from bot.runner_api.preflight.report import BaseTest
 
 RUNNING = BaseTest("kilo", "acme/api", "main", is_running=True)
 PASSED = BaseTest("kilo", "acme/api", "main", "passed", can_be_compared=True)

@@ -8,7 +8,7 @@ from bot.dashboard.review.diffs import describe_file
 from bot.features.pulls.merging.remote.branch_rules import list_merge_methods
 from bot.github import reader
 from bot.github.files import changed_lines, comparison, contents, git_objects, tree
-from bot.preflight.rights import check_token_scopes
+from bot.runner_api.preflight.rights import check_token_scopes
 from tests.conformance.answers.harness import ITEM
 
 

@@ -10,7 +10,7 @@ from bot.runner.agents.profiles import load_profile, locate_unproven_commands
 from bot.runner.folder import Folder
 from bot.runner.profiles import proposed_tests
 from bot.runner.profiles.saved_commands import describe_commands, save_change, save_typed_commands
-from bot.runner_api.preflight import CommandChange, CommandLines
+from bot.runner_api.preflight.report import CommandChange, CommandLines
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.proposals.selection import CommandList, Selection
 

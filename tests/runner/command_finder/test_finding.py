@@ -14,7 +14,7 @@ from bot.features.oversight.preflight.operations import SEARCH
 from bot.lab.runs.lab import PROFILE, TOKEN
 from bot.runner_api import runs
 from bot.runner_api.operations import SET
-from bot.runner_api.preflight import SearchRequest
+from bot.runner_api.preflight.report import SearchRequest
 from tests.end_to_end.process import ecos, spawn_ecos
 from tests.runner.planning_harness import Planner, open_planner
 

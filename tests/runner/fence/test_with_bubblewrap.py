@@ -10,7 +10,6 @@ import pytest
 from bot.cli.agents.repository_commands.printing import format_base_test
 from bot.cli.checkup.profiles import check_bubblewrap
 from bot.cli.up.bubblewrap import offer_bubblewrap
-from bot.preflight.told_causes import ToldCauses
 from bot.runner.agents.launch import ProgramHidden
 from bot.runner.agents.profile_keys import RepositorySteps, SharedPaths
 from bot.runner.agents.profiles import load_profile
@@ -24,8 +23,9 @@ from bot.runner.slots import AgentRunner
 from bot.runner.testing.base_results import fetch_base_tip, run_base_test
 from bot.runner.testing.command_runs import run_command
 from bot.runner_api import runs
-from bot.runner_api.preflight import Problem
-from bot.runner_api.preflight_jobs import MachineCheckInput
+from bot.runner_api.preflight.jobs import MachineCheckInput
+from bot.runner_api.preflight.report import Problem
+from bot.runner_api.preflight.told_causes import ToldCauses
 from bot.system.tasks import cancel_and_wait
 from bot.toolchains.project_command import ProjectCommand
 from tests.runner.agents.jobs import add_environment_variables, build_agent_job, skip_without_bubblewrap

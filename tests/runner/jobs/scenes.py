@@ -17,7 +17,7 @@ from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner_api.drops import DropIssue
 from bot.runner_api.jobs import TakeJob
 from bot.runner_api.operations import TAKE_JOB
-from bot.runner_api.preflight import PreflightRequest, SearchRequest
+from bot.runner_api.preflight.report import PreflightRequest, SearchRequest
 from bot.state.feature_tables.merge_tests import list_finished_tests
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReviewStage
 from tests.runner import planning_harness

@@ -8,14 +8,14 @@ import yaml
 from bot.basics.vocabulary import Language
 from bot.cli.agents.repository_commands.printing import format_base_test
 from bot.features.oversight.preflight.in_proposal.texts import render_preflight
-from bot.preflight.texts import describe_base_test
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import load_profile
 from bot.runner.git.program import Git
 from bot.runner.testing import env_examples
 from bot.runner.testing.base_results import fetch_base_tip, run_base_test
 from bot.runner.testing.env_examples import list_files_with_example, list_ignored_env_files
-from bot.runner_api.preflight import BaseTest, Preflight
+from bot.runner_api.preflight.report import BaseTest, Preflight
+from bot.runner_api.preflight.texts import describe_base_test
 from tests.runner.git.origin import commit_files, run_git_command
 
 FAILED = BaseTest(

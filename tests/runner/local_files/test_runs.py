@@ -11,7 +11,6 @@ from bot.basics.vocabulary import Language, RepoName
 from bot.features.oversight.preflight.in_proposal.texts import render_preflight
 from bot.lab.runs.lab import REVIEWER, USER
 from bot.lab.sandbox import acts
-from bot.preflight.texts import describe_base_test
 from bot.runner.agents.profile_keys import RepositorySteps, SharedPaths
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.github.pushes import fetch_branch_activity
@@ -19,7 +18,8 @@ from bot.runner.local_files import supply
 from bot.runner.local_files.supply import supply_local_files
 from bot.runner.pushes import checking, unmerged
 from bot.runner.testing.base_results import fetch_base_tip, run_base_test
-from bot.runner_api.preflight import Preflight
+from bot.runner_api.preflight.report import Preflight
+from bot.runner_api.preflight.texts import describe_base_test
 from bot.state.feature_tables.repairs import list_open_repair_requests
 from tests.runner.copies.harness import ISSUE, open_shared_files
 from tests.runner.git.origin import write_files

@@ -24,7 +24,7 @@ from bot.runner.named_people import fetch_named_people
 from bot.runner.slots import AgentRunner
 from bot.runner_api.jobs import TakeJob
 from bot.runner_api.operations import ENROLL, NEXT
-from bot.runner_api.preflight_jobs import BASE_TEST_KIND, PREFLIGHT_KIND
+from bot.runner_api.preflight.jobs import BASE_TEST_KIND, PREFLIGHT_KIND
 from bot.runner_api.runs import Enroll, Next
 from bot.system.tasks import cancel_and_wait
 from tests.features.agents.claims.harness import find_operation

@@ -13,7 +13,7 @@ from bot.runner.agents.supervise import run_commands
 from bot.runner.agents.variables import gathering
 from bot.runner.agents.variables.gathering import list_missing_variables, list_secret_variables
 from bot.runner.agents.variables.source_paths import list_password_files
-from bot.runner_api.preflight import Problem
+from bot.runner_api.preflight.report import Problem
 from bot.toolchains.project_command import ProjectCommand
 
 KEY = "madeup4471902356q"

@@ -13,8 +13,8 @@ from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.agents.progress import ProgramProgress
 from bot.runner.agents.supervise import run_agent, run_commands
 from bot.runner.jobs.kinds.preflight import check_machine
-from bot.runner_api.preflight import PreflightObstacle, Problem
-from bot.runner_api.preflight_jobs import MachineCheckInput
+from bot.runner_api.preflight.jobs import MachineCheckInput
+from bot.runner_api.preflight.report import PreflightObstacle, Problem
 from bot.state.feature_tables.repairs import list_open_repair_requests
 from bot.toolchains.project_command import ProjectCommand
 from tests.end_to_end.process import ecos

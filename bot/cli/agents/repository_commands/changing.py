@@ -17,7 +17,6 @@ from bot.cli.client.awake import stay_awake_for_work
 from bot.cli.output.formatting import print_safe_text
 from bot.config.installation import is_in_agent_run
 from bot.features.oversight.preflight.operations import SEARCH
-from bot.preflight.texts import list_accepting_words
 from bot.runner.agents.command_lines import parse_command_lines
 from bot.runner.agents.known_secrets import gather_secrets
 from bot.runner.agents.profile_keys import RepositorySteps
@@ -28,8 +27,9 @@ from bot.runner.agents.profiles import (
 )
 from bot.runner.profiles.recorded import list_likely_profile_names, load_local_profile
 from bot.runner.profiles.saved_commands import find_overriding_file, save_typed_commands
-from bot.runner_api.preflight import CommandSearch, SearchRequest
-from bot.runner_api.preflight_jobs import name_search
+from bot.runner_api.preflight.jobs import name_search
+from bot.runner_api.preflight.report import CommandSearch, SearchRequest
+from bot.runner_api.preflight.texts import list_accepting_words
 from bot.system.terminal import format_command_line, has_terminal, shell_join
 
 POLL_INTERVAL_SECONDS = 0.25

@@ -2,13 +2,13 @@
 
 import re
 
-from bot.preflight.texts import (
+from bot.runner_api.preflight.report import BaseTest, CommandOutcome
+from bot.runner_api.preflight.texts import (
     describe_base_outcome,
     describe_command_result,
     describe_other_clone,
     format_local_files_advice,
 )
-from bot.runner_api.preflight import BaseTest, CommandOutcome
 from bot.system.terminal import substitute_program_name
 
 SHOWN_OUTPUT_LINES = 12

@@ -12,12 +12,12 @@ from bot.cli.agents.repository_commands.printing import format_base_test
 from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.cli.agents.runner_parts import open_runner_parts
 from bot.cli.output.formatting import print_safe_text
-from bot.preflight.told_causes import ToldCauses
 from bot.runner.parts import RunnerParts
 from bot.runner.profiles.isolation import isolate_if_possible
 from bot.runner.profiles.recorded import load_local_profile
 from bot.runner.testing.base_results import fetch_base_tip, has_base_commands, run_base_test
-from bot.runner_api.preflight import BaseTest
+from bot.runner_api.preflight.report import BaseTest
+from bot.runner_api.preflight.told_causes import ToldCauses
 
 _FIRST_USE = "They are tried at their first use."
 

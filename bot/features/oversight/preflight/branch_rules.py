@@ -2,7 +2,7 @@
 
 from bot.features.pulls.merging.remote.branch_rules import MergeSettings, list_merge_methods
 from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
-from bot.runner_api.preflight import PreflightObstacle, Problem
+from bot.runner_api.preflight.report import PreflightObstacle, Problem
 
 _FORBIDDING_RULE_TYPES = ("update", "lock_branch", "merge_queue", "required_deployments")
 """The rules that a pull request does not meet just by passing its checks."""

@@ -5,7 +5,7 @@ from bot.features.oversight.preflight.server_report import ServerReport
 from bot.features.oversight.preflight.tools.server_checks import ServerChecks
 from bot.features.oversight.preflight.tools.service import PreflightService
 from bot.messaging.jsonrpc import Nothing
-from bot.runner_api.preflight import BaseTest, CommandSearch, Preflight, PreflightRequest, SearchRequest
+from bot.runner_api.preflight.report import BaseTest, CommandSearch, Preflight, PreflightRequest, SearchRequest
 
 
 def _get_service(parts: HandlerParts) -> PreflightService:

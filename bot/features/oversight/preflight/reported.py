@@ -4,8 +4,8 @@ from typing import Any
 
 from bot.basics.record import replace
 from bot.record.plain import from_plain, to_plain
-from bot.runner_api.preflight import Problem
-from bot.runner_api.preflight_jobs import MachineCheckInput, MachineReport
+from bot.runner_api.preflight.jobs import MachineCheckInput, MachineReport
+from bot.runner_api.preflight.report import Problem
 
 MAX_TEXT_CHARS = 8_000
 MAX_ROWS = 1_000

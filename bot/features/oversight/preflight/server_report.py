@@ -2,7 +2,7 @@
 
 from bot.api.rpc.versions import Client
 from bot.basics.record import Record
-from bot.runner_api.preflight import PreflightObstacle
+from bot.runner_api.preflight.report import PreflightObstacle
 
 
 class RunnerSetup(Record, kw_only=True):

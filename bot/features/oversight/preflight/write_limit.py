@@ -1,6 +1,6 @@
 """Estimates for how long GitHub's limit on writes will hold a plan back. Pure."""
 
-from bot.runner_api.preflight import PreflightObstacle, Problem
+from bot.runner_api.preflight.report import PreflightObstacle, Problem
 
 WRITES_PER_ISSUE = 3
 """The writes that count against that limit: the issue, its pull request and the merge."""

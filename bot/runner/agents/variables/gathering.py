@@ -12,7 +12,7 @@ from bot.runner.agents.variables.references import Reference, iter_references
 from bot.runner.agents.variables.rule import Recipient, UserVariables, grant_variables, has_secret
 from bot.runner.agents.variables.settings import read_agent_settings
 from bot.runner.agents.variables.source_paths import list_password_files
-from bot.runner_api.preflight import PreflightObstacle, Problem
+from bot.runner_api.preflight.report import PreflightObstacle, Problem
 from bot.system.terminal import WINDOWS
 from bot.text.secrets import extract_secrets_from_variables
 

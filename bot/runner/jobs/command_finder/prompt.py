@@ -3,11 +3,11 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from bot.preflight.texts import describe_command_result
 from bot.record.readings import ANSWER_FILE
 from bot.runner.jobs.command_finder.answer import MAX_COMMANDS, MAX_NOTE_CHARS
 from bot.runner.prompts.task import format_block_quote
-from bot.runner_api.preflight import CommandResult
+from bot.runner_api.preflight.report import CommandResult
+from bot.runner_api.preflight.texts import describe_command_result
 
 _TASK_TEMPLATE = """\
 # Find the commands that test {repository}

@@ -10,8 +10,8 @@ from bot.runner.jobs.session import JobSession
 from bot.runner.profiles.recorded import load_local_profile
 from bot.runner.testing.base_results import digest_conditions, fetch_base_tip, has_base_commands, run_base_test
 from bot.runner_api.jobs import MACHINE_PROFILE
-from bot.runner_api.preflight import BaseTest
-from bot.runner_api.preflight_jobs import BaseState, BaseTestResult
+from bot.runner_api.preflight.jobs import BaseState, BaseTestResult
+from bot.runner_api.preflight.report import BaseTest
 
 
 @dataclass(slots=True)

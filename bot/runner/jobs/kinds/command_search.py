@@ -22,8 +22,8 @@ from bot.runner.reading.agent import ReadingAgent
 from bot.runner.testing.base_results import fetch_base_tip, has_base_commands, list_unrun_commands, run_base_test
 from bot.runner.testing.baselines import prepare_base
 from bot.runner.testing.commit_tests import CommitTester
-from bot.runner_api.preflight import CommandResult
-from bot.runner_api.preflight_jobs import CommandSearchInput, SearchResult
+from bot.runner_api.preflight.jobs import CommandSearchInput, SearchResult
+from bot.runner_api.preflight.report import CommandResult
 
 _CORRECTABLE_FAULTS = (None, CrewFault.NO_ANSWER_FILE, CrewFault.HUGE_ANSWER)
 

@@ -18,8 +18,6 @@ from bot.github.files.git_objects import read_tree_entries
 from bot.github.objects import GitHubShape
 from bot.github.port import Call
 from bot.github.shared_reads import MAX_READERS_AT_ONCE
-from bot.preflight.rights import check_token_scopes
-from bot.preflight.time_limit import compute_check_seconds, run_quick_check
 from bot.runner.agents.installed_programs import explain_hidden_programs
 from bot.runner.agents.profiles import (
     AgentLaunchProfile,
@@ -41,8 +39,10 @@ from bot.runner.profiles.renames import follow_renames_of_bot
 from bot.runner.profiles.saved_commands import describe_commands
 from bot.runner.testing.base_results import digest_conditions, has_base_commands
 from bot.runner_api.jobs import MACHINE_PROFILE
-from bot.runner_api.preflight import BaseTest, CommandSource, ExpectedReviewer, PreflightObstacle, Problem
-from bot.runner_api.preflight_jobs import BaseState, MachineCheckInput, MachineReport
+from bot.runner_api.preflight.jobs import BaseState, MachineCheckInput, MachineReport
+from bot.runner_api.preflight.report import BaseTest, CommandSource, ExpectedReviewer, PreflightObstacle, Problem
+from bot.runner_api.preflight.rights import check_token_scopes
+from bot.runner_api.preflight.time_limit import compute_check_seconds, run_quick_check
 from bot.system.battery import is_on_battery
 from bot.system.disk import BYTES_PER_MB, measure_disk_space
 from bot.toolchains.file_checks.file_kinds import has_only_documents, is_document

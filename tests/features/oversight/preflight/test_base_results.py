@@ -8,7 +8,22 @@ from bot.basics.vocabulary import Language
 from bot.cli.agents.repository_commands.printing import format_base_test
 from bot.dashboard.starting.command_rows import list_repository_rows
 from bot.features.oversight.preflight.in_proposal.texts import render_preflight
-from bot.preflight.texts import (
+from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.set_up_failure import SetUpFailure
+from bot.runner.profiles.saved_commands import describe_commands
+from bot.runner.testing.base_results import describe_suite_run
+from bot.runner.testing.comparison import NewFailure
+from bot.runner.testing.results import CommandRun, SuiteRun
+from bot.runner.testing.wording import describe_new_failures
+from bot.runner_api.preflight.report import (
+    BaseTest,
+    ExpectedCommands,
+    Preflight,
+    PreflightObstacle,
+    Problem,
+    ProposedCommands,
+)
+from bot.runner_api.preflight.texts import (
     describe_base_test,
     describe_command_outcome,
     describe_obstacle,
@@ -18,14 +33,6 @@ from bot.preflight.texts import (
     join_repeated_obstacles,
     summarize_base_test,
 )
-from bot.runner.agents.profiles import AgentLaunchProfile
-from bot.runner.agents.set_up_failure import SetUpFailure
-from bot.runner.profiles.saved_commands import describe_commands
-from bot.runner.testing.base_results import describe_suite_run
-from bot.runner.testing.comparison import NewFailure
-from bot.runner.testing.results import CommandRun, SuiteRun
-from bot.runner.testing.wording import describe_new_failures
-from bot.runner_api.preflight import BaseTest, ExpectedCommands, Preflight, PreflightObstacle, Problem, ProposedCommands
 from bot.text.secrets import SecretScanner
 from bot.toolchains.project_command import ProjectCommand, place_in_root
 from bot.toolchains.suites.conventions import RunCounts, RunReport

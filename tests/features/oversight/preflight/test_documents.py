@@ -10,7 +10,8 @@ from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.looks import CopyState
 from bot.record.plain import to_plain
 from bot.runner_api.jobs import MACHINE_PROFILE, OfferedProfile, ReportJob, TakeJob
-from bot.runner_api.preflight import (
+from bot.runner_api.preflight.jobs import MachineReport
+from bot.runner_api.preflight.report import (
     BaseTest,
     CommandOutcome,
     CommandResult,
@@ -19,7 +20,6 @@ from bot.runner_api.preflight import (
     PreflightRequest,
     Problem,
 )
-from bot.runner_api.preflight_jobs import MachineReport
 from tests.features.agents.batches.harness import COPY, LOOK, LookHarness, sight_change, sight_copy
 from tests.features.agents.runs.run_harness import PROFILE
 from tests.runner_calls import EVERYBODY

@@ -9,9 +9,9 @@ from bot.features.pulls.merging.remote.branch_rules import BranchProtection
 from bot.github.objects import parse_shape
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
-from bot.preflight.texts import describe_obstacle
 from bot.runner_api import runs
-from bot.runner_api.preflight import PreflightObstacle, Problem
+from bot.runner_api.preflight.report import PreflightObstacle, Problem
+from bot.runner_api.preflight.texts import describe_obstacle
 from tests.dashboard.visitor import Visitor
 from tests.features.agents.runs.run_harness import RunHarness
 from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY, MergeHarness, build_store

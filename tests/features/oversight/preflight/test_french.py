@@ -3,8 +3,8 @@
 import pytest
 
 from bot.basics.vocabulary import Language
-from bot.preflight.texts import TEXTS, describe_obstacle
-from bot.runner_api.preflight import PreflightObstacle, Problem
+from bot.runner_api.preflight.report import PreflightObstacle, Problem
+from bot.runner_api.preflight.texts import TEXTS, describe_obstacle
 from tests.english_words import list_english_lines
 
 DETAIL = "the program `make` is not there"

@@ -13,8 +13,8 @@ from bot.features.plans.drafts.proposal_notes import WriteProposalNote, read_not
 from bot.record.clients import ApiTokenGrant
 from bot.record.plain import to_plain
 from bot.runner_api.jobs import OfferedProfile, ReportJob, TakeJob
-from bot.runner_api.preflight import BaseTest, ExpectedCommands, Preflight, PreflightObstacle, Problem
-from bot.runner_api.preflight_jobs import BaseState, BaseTestResult, MachineCheckInput, MachineReport
+from bot.runner_api.preflight.jobs import BaseState, BaseTestResult, MachineCheckInput, MachineReport
+from bot.runner_api.preflight.report import BaseTest, ExpectedCommands, Preflight, PreflightObstacle, Problem
 from bot.runner_api.runs import Next
 from tests.features.agents.claims.harness import AgentHarness
 from tests.features.agents.split.split_harness import HERE, SplitHarness

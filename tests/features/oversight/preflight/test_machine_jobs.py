@@ -10,7 +10,8 @@ from bot.cli.up.command_editor import LocalCommandEditor
 from bot.features.oversight.preflight.reported import MAX_ROWS, MAX_TEXT_CHARS, limit_size, select_rows
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.runner_api.jobs import OfferedProfile, TakeJob, TakeResult
-from bot.runner_api.preflight import (
+from bot.runner_api.preflight.jobs import BaseState, BaseTestResult, MachineCheckInput, MachineReport, SearchResult
+from bot.runner_api.preflight.report import (
     BaseTest,
     CommandLines,
     ExpectedCommands,
@@ -19,7 +20,6 @@ from bot.runner_api.preflight import (
     Problem,
     SearchRequest,
 )
-from bot.runner_api.preflight_jobs import BaseState, BaseTestResult, MachineCheckInput, MachineReport, SearchResult
 from bot.runner_api.runs import Enroll, Next
 from tests.dashboard.visitor import Visitor
 from tests.features.agents.runs.run_harness import RunHarness

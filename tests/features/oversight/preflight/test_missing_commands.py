@@ -5,10 +5,10 @@ import pytest
 from bot.basics.record import replace
 from bot.basics.vocabulary import Language
 from bot.features.oversight.preflight.in_proposal.texts import render_preflight
-from bot.preflight.texts import describe_obstacle, join_repeated_obstacles
 from bot.runner.jobs.kinds import preflight
-from bot.runner_api.preflight import Preflight, Problem
-from bot.runner_api.preflight_jobs import MachineCheckInput
+from bot.runner_api.preflight.jobs import MachineCheckInput
+from bot.runner_api.preflight.report import Preflight, Problem
+from bot.runner_api.preflight.texts import describe_obstacle, join_repeated_obstacles
 from tests.runner.planning_harness import open_planner
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]

@@ -14,7 +14,6 @@ from bot.features.oversight.preflight.in_proposal.texts import render_preflight
 from bot.features.oversight.preflight.operations import BASE_TESTS, CHECK, SEARCH
 from bot.features.oversight.preflight.reported import select_rows
 from bot.messaging.jsonrpc import Nothing
-from bot.preflight.texts import describe_obstacle
 from bot.record.plain import to_plain
 from bot.runner.connection import BotConnection
 from bot.runner.jobs.kinds import base_test
@@ -22,8 +21,9 @@ from bot.runner.jobs.kinds.preflight import check_machine
 from bot.runner.jobs.session import JobSession
 from bot.runner.testing.base_results import digest_conditions, fetch_base_tip
 from bot.runner_api.jobs import JobInput, LeasedJob
-from bot.runner_api.preflight import BaseTest, Preflight, PreflightRequest, Problem, SearchRequest
-from bot.runner_api.preflight_jobs import BaseState, MachineCheckInput
+from bot.runner_api.preflight.jobs import BaseState, MachineCheckInput
+from bot.runner_api.preflight.report import BaseTest, Preflight, PreflightRequest, Problem, SearchRequest
+from bot.runner_api.preflight.texts import describe_obstacle
 from bot.system import battery
 from tests.end_to_end.process import ecos
 from tests.runner.planning_harness import PLAN, open_planner

@@ -4,7 +4,7 @@ import pytest
 
 from bot.api.operation import SLOW_OPERATION_TIMEOUT_SECONDS
 from bot.features.oversight.preflight.tools.machine_checks import SECONDS_TO_REPORT
-from bot.preflight.time_limit import compute_check_seconds
+from bot.runner_api.preflight.time_limit import compute_check_seconds
 
 
 @pytest.mark.parametrize(("repository_count", "seconds"), [(1, 15), (22, 19), (200, 40), (5_000, 40)])

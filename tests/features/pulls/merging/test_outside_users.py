@@ -15,7 +15,7 @@ from bot.record.merge_tests import RepositoryPattern
 from bot.record.plain import from_plain, to_plain
 from bot.runner_api.jobs import OfferedProfile, ReportJob, TakeJob
 from bot.runner_api.merge_tests import ReportedFiles, ReportUserTest, UserTestJob
-from bot.runner_api.preflight import PreflightRequest, Problem
+from bot.runner_api.preflight.report import PreflightRequest, Problem
 from bot.runner_api.runs import Enroll
 from tests.dashboard.night_harness import NightHarness, Work
 from tests.dashboard.visitor import Visitor

@@ -1,8 +1,8 @@
 """Words a preflight for the readers of a thread. It quotes nothing that a runner has written. Pure."""
 
 from bot.basics.vocabulary import Language
-from bot.preflight.texts import classify_base_test, describe_obstacle, group_by_base, join_repeated_obstacles
-from bot.runner_api.preflight import Preflight, PreflightObstacle, Problem
+from bot.runner_api.preflight.report import Preflight, PreflightObstacle, Problem
+from bot.runner_api.preflight.texts import classify_base_test, describe_obstacle, group_by_base, join_repeated_obstacles
 from bot.text.templates import Markdown, MessageTemplates
 
 TEXTS = MessageTemplates(__file__)

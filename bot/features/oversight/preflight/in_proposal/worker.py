@@ -30,7 +30,7 @@ from bot.record.link import Origin
 from bot.record.payload import Received
 from bot.record.snapshots import Actor
 from bot.record.text import Place, make_salted_text
-from bot.runner_api.preflight import Preflight, PreflightObstacle, Problem
+from bot.runner_api.preflight.report import Preflight, PreflightObstacle, Problem
 from bot.state.feature_tables.standing_back import is_standing_back
 
 POLL_INTERVAL = Duration(3_000)

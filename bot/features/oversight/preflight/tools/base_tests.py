@@ -13,10 +13,10 @@ from bot.features.agents.runs.service.runner_calls import RunnerCalls
 from bot.features.oversight.preflight.reported import limit_size
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView
-from bot.preflight.texts import summarize_base_test
-from bot.preflight.told_causes import ToldCauses
-from bot.runner_api.preflight import BaseTest
-from bot.runner_api.preflight_jobs import BASE_TEST_KIND, BaseState, BaseTestResult
+from bot.runner_api.preflight.jobs import BASE_TEST_KIND, BaseState, BaseTestResult
+from bot.runner_api.preflight.report import BaseTest
+from bot.runner_api.preflight.texts import summarize_base_test
+from bot.runner_api.preflight.told_causes import ToldCauses
 from bot.state.feature_tables.standing_back import is_standing_back
 
 RESULT_LIFETIME = Duration(12 * 3_600_000)

@@ -16,10 +16,10 @@ from bot.features.oversight.preflight.tools.repositories import resolve_reposito
 from bot.orchestrator.jobs.job import Job, Taker
 from bot.orchestrator.jobs.posted import JobFailure
 from bot.orchestrator.jobs.rights import find_job_obstacle
-from bot.preflight.time_limit import compute_check_seconds
 from bot.runner_api.jobs import MACHINE_PROFILE
-from bot.runner_api.preflight import Preflight, PreflightObstacle, Problem
-from bot.runner_api.preflight_jobs import PREFLIGHT_KIND, MachineCheckInput, MachineReport
+from bot.runner_api.preflight.jobs import PREFLIGHT_KIND, MachineCheckInput, MachineReport
+from bot.runner_api.preflight.report import Preflight, PreflightObstacle, Problem
+from bot.runner_api.preflight.time_limit import compute_check_seconds
 from bot.system.tasks import wait_for
 
 SECONDS_TO_REPORT = 5

@@ -7,7 +7,7 @@ from bot.basics.vocabulary import IssueId
 from bot.features.agents.proposals.comment import parse_dependencies, parse_proposal
 from bot.features.agents.proposals.inheritance import inherit_needs
 from bot.features.oversight.preflight.tools.repositories import list_proposals
-from bot.runner_api.preflight import PreflightObstacle, Problem
+from bot.runner_api.preflight.report import PreflightObstacle, Problem
 from bot.work.graph import find_reachable
 
 

@@ -11,8 +11,8 @@ from bot.features.pulls.merging.remote.remote_repository import find_remote_repo
 from bot.github.files.contents import build_contents_call
 from bot.github.reader import require_answer
 from bot.github.shared_reads import MAX_READERS_AT_ONCE
-from bot.preflight.time_limit import QUICK_CHECK_SECONDS
-from bot.runner_api.preflight import PreflightObstacle, Problem
+from bot.runner_api.preflight.report import PreflightObstacle, Problem
+from bot.runner_api.preflight.time_limit import QUICK_CHECK_SECONDS
 from bot.state.base_branches import find_configured_base
 from bot.system.tasks import wait_for
 

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 
 from bot.api.caller import Caller
 from bot.basics.vocabulary import IssueId, RepoId
-from bot.runner_api.preflight import PreflightObstacle, Problem
+from bot.runner_api.preflight.report import PreflightObstacle, Problem
 from bot.state.feature_tables.uses import list_uses
 from bot.work.outside_users import list_open_work, list_outside_users
 

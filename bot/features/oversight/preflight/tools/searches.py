@@ -13,10 +13,10 @@ from bot.features.oversight.preflight.tools.repositories import resolve_reposito
 from bot.orchestrator.jobs.board import JobBoard
 from bot.orchestrator.jobs.job import Job, Readiness, Taker
 from bot.orchestrator.jobs.posted import JobFailure
-from bot.preflight.texts import describe_search
 from bot.record.draft import CrewFault
-from bot.runner_api.preflight import CommandSearch, SearchRequest
-from bot.runner_api.preflight_jobs import COMMAND_SEARCH_KIND, CommandSearchInput, SearchResult, name_search
+from bot.runner_api.preflight.jobs import COMMAND_SEARCH_KIND, CommandSearchInput, SearchResult, name_search
+from bot.runner_api.preflight.report import CommandSearch, SearchRequest
+from bot.runner_api.preflight.texts import describe_search
 
 _FAULTS = {
     CrewFault.AGENT_PAUSED: "{name} is paused: `ecos run resume {name}` ends the pause",

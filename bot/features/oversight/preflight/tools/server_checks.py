@@ -13,9 +13,9 @@ from bot.features.oversight.preflight.server_report import RunnerSetup, ServerRe
 from bot.features.oversight.preflight.tools.service import PreflightService
 from bot.messaging.jsonrpc import Nothing
 from bot.messaging.tokens import OPERATOR_GRANT, GrantIndex
-from bot.preflight.rights import check_app_permissions
-from bot.preflight.time_limit import run_quick_check
-from bot.runner_api.preflight import PreflightObstacle
+from bot.runner_api.preflight.report import PreflightObstacle
+from bot.runner_api.preflight.rights import check_app_permissions
+from bot.runner_api.preflight.time_limit import run_quick_check
 from bot.state.feature_tables.consent import list_request_waits
 from bot.state.imports import is_token_installation
 

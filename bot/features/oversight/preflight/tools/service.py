@@ -32,11 +32,9 @@ from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
 from bot.github.shared_reads import MAX_READERS_AT_ONCE
 from bot.messaging.jsonrpc import Nothing
 from bot.orchestrator.inputs.adoption import is_adopted
-from bot.preflight.rights import check_app_permissions, check_token_scopes
-from bot.preflight.time_limit import compute_check_seconds, run_quick_check
-from bot.preflight.told_causes import ToldCauses
 from bot.runner_api import runs
-from bot.runner_api.preflight import (
+from bot.runner_api.preflight.jobs import MachineCheckInput
+from bot.runner_api.preflight.report import (
     BaseTest,
     CommandChange,
     CommandSearch,
@@ -50,7 +48,9 @@ from bot.runner_api.preflight import (
     ProposedCommands,
     SearchRequest,
 )
-from bot.runner_api.preflight_jobs import MachineCheckInput
+from bot.runner_api.preflight.rights import check_app_permissions, check_token_scopes
+from bot.runner_api.preflight.time_limit import compute_check_seconds, run_quick_check
+from bot.runner_api.preflight.told_causes import ToldCauses
 from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.adoption import find_adoption_stop
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories

@@ -13,7 +13,7 @@ from bot.features.oversight.preflight.tools.service import PreflightService
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.runtime.ports import Ports
-from bot.runner_api.preflight import Preflight, PreflightRequest
+from bot.runner_api.preflight.report import Preflight, PreflightRequest
 from bot.state.visibility import may_show_code
 
 

@@ -22,9 +22,9 @@ from bot.github.objects import GitHubAccount, GitHubShape, Pull, to_instant
 from bot.github.port import Call
 from bot.github.pulls import Send
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
-from bot.preflight.rights import check_token_scopes
 from bot.record.snapshots import Actor
-from bot.runner_api.preflight import PreflightObstacle, Problem
+from bot.runner_api.preflight.report import PreflightObstacle, Problem
+from bot.runner_api.preflight.rights import check_token_scopes
 from bot.state.base_branches import is_base_or_default, is_side_branch
 from bot.state.feature_tables.merges import MergeStage
 from bot.state.imports import is_token_installation

@@ -34,7 +34,7 @@ from bot.runner_api.jobs import (
     TakeResult,
 )
 from bot.runner_api.pins import PassedTests, PinnedPackage, ReportPins, SiblingCommit
-from bot.runner_api.preflight_jobs import BASE_TEST_KIND, COMMAND_SEARCH_KIND, PREFLIGHT_KIND
+from bot.runner_api.preflight.jobs import BASE_TEST_KIND, COMMAND_SEARCH_KIND, PREFLIGHT_KIND
 from bot.state.feature_tables.bookings import Usage
 from bot.state.feature_tables.drops import DROPS, DropStage
 from bot.state.feature_tables.job_waits import JOB_WAITS

@@ -9,7 +9,7 @@ from bot.basics.errors import UserMistake
 from bot.basics.record import replace
 from bot.basics.vocabulary import Language
 from bot.record.plain import to_plain
-from bot.runner_api.preflight import (
+from bot.runner_api.preflight.report import (
     BaseTest,
     CommandResult,
     CommandSearch,

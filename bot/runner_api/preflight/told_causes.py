@@ -1,7 +1,7 @@
 """Remembers the causes that a terminal has been told, so that each is printed once."""
 
-from bot.preflight.texts import describe_repeated_cause
-from bot.runner_api.preflight import BaseTest, CommandOutcome, PreflightObstacle, Problem
+from bot.runner_api.preflight.report import BaseTest, CommandOutcome, PreflightObstacle, Problem
+from bot.runner_api.preflight.texts import describe_repeated_cause
 
 
 class ToldCauses:

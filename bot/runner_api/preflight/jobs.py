@@ -3,7 +3,7 @@
 from msgspec import field
 
 from bot.basics.record import Record
-from bot.runner_api.preflight import (
+from bot.runner_api.preflight.report import (
     BaseTest,
     CommandLines,
     ExpectedCommands,

@@ -6,7 +6,7 @@ from bot.github.app_permissions import fetch_unwritable
 from bot.github.port import Call
 from bot.github.pulls import Send
 from bot.github.registration import SCOPES_HEADER, USER_PATH
-from bot.runner_api.preflight import PreflightObstacle, Problem
+from bot.runner_api.preflight.report import PreflightObstacle, Problem
 
 
 def find_missing_scopes(scopes: str) -> list[PreflightObstacle]:

@@ -3,7 +3,7 @@
 from collections.abc import Awaitable
 
 from bot.basics.errors import Outage
-from bot.runner_api.preflight import PreflightObstacle, Problem
+from bot.runner_api.preflight.report import PreflightObstacle, Problem
 from bot.system.tasks import wait_for
 
 QUICK_CHECK_SECONDS = 15
