@@ -48,7 +48,6 @@ from bot.findings.finding import HeadTestOutlook
 from bot.findings.kinds import FindingKind, Verdict
 from bot.findings.of_commits import _KNOWN_OUTCOMES
 from bot.findings.remark import ModelStatement
-from bot.orchestrator.say.reverts import RevertState
 from bot.orchestrator.say.unresolved import UnresolvedCause
 from bot.record.clients import NOT_STARTED_ENDINGS, PROFILE_FAULTS, AgentAttemptEnding
 from bot.record.draft import BibliographyCheckOutcome, CrewFault, DraftAuthorKind, DraftPurpose, RepeatPeriod
@@ -80,6 +79,7 @@ from bot.state.native_relations import MIRROR_FAILURES, MIRRORED_RELATIONS
 from bot.state.relation_limits import MAX_RELATIONS_PER_ISSUE
 from bot.work.closing import IssueClosingOutcome
 from bot.work.reasons import STATUS_BY_REASON, ReasonKind, WorkStatus
+from bot.work.revert_states import RevertState
 
 
 def without(values: Iterable[str], *left_out: str) -> list[str]:

@@ -22,10 +22,10 @@ from bot.features.pulls.merging.tools.service import JudgedListing, fetch_judged
 from bot.findings.kinds import FindingKind
 from bot.findings.wording import WordedFinding
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.reverts import RevertState
 from bot.state.feature_tables.merges import MergeCause
 from bot.system.tasks import wait_for
 from bot.text.markdown.strip import strip_markdown
+from bot.work.revert_states import RevertState
 
 LISTING_TIMEOUT_SECONDS = 5.0
 """After this time the review answers from what ecos has read, and says so."""

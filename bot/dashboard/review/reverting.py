@@ -12,8 +12,8 @@ from bot.features.agents.reverts.listing import check_rights, fetch_revert_list
 from bot.features.agents.reverts.reverted_work import list_plans_to_revert_again, list_restoring_plans
 from bot.features.agents.reverts.texts import describe_effects, describe_steps
 from bot.features.oversight.review.data import NamedItem
-from bot.orchestrator.say.reverts import find_revert_plan
 from bot.work.plan import is_pull_request
+from bot.work.revert_states import find_revert_plan
 from bot.work.status import WorkModel
 
 _NO_RIGHT = message("To revert merged work, you need write rights in each of its repositories.")

@@ -18,6 +18,7 @@ from bot.orchestrator.say.dependency_report import DependencyEntry, build_depend
 from bot.state.cycles import ItemPath, find_cycles
 from bot.work.endings import is_open_by_revert
 from bot.work.graph import find_reachable
+from bot.work.merged_work import list_contributing_items
 from bot.work.status import WorkModel
 
 MAX_REPORTED_CYCLES = 10
@@ -90,18 +91,6 @@ def compute_merge_sequence(
 def is_pull(item: IssueId, audience: Audience) -> bool:
     snapshot = audience.state.items.get(item)
     return snapshot is not None and snapshot.kind is ItemKind.PULL_REQUEST
-
-
-def list_contributing_items(item: IssueId, work: WorkModel) -> Iterator[IssueId]:
-    """Yield the items that are the work of ``item``, the pull requests that close it, and those that its
-    entries cite.
-    """
-    yield from (*work.find_child_work_items(item), *work.get_neighbours(item).closed_by)
-    cited = (cited_item for entry in work.list_plan_work_entries(item) for cited_item in entry.cites)
-    snapshots = (
-        work.state.items.get(cited_item) for cited_item in cited if cited_item in work.get_neighbours(item).named
-    )
-    yield from (snapshot.id for snapshot in snapshots if snapshot and snapshot.is_open_pull)
 
 
 def _list_waiting_items(item: IssueId, work: WorkModel) -> Iterator[IssueId]:

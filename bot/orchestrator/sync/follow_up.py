@@ -17,7 +17,6 @@ from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.failures import park_failed_work
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.reverts import find_items_taken_back
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.orchestrator.sync.sweeping import MAX_ITEMS_PER_SWEEP
 from bot.record.action import ActionId, Aspect, RefreshItemAspect, make_action_id
@@ -34,6 +33,7 @@ from bot.work.changes import (
     get_state_parts_affecting_all_items,
 )
 from bot.work.references import find_items_whose_texts_state_blockers
+from bot.work.revert_states import find_items_taken_back
 from bot.work.status import WorkModel, build_work_for_readers
 
 CAUSE_PREFIX = "follow-up"

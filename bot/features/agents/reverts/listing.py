@@ -31,7 +31,6 @@ from bot.features.pulls.merging.remote.remote_repository import (
 from bot.github import reader
 from bot.github.objects import GitHubItem, GitHubRepository
 from bot.github.pulls import Send
-from bot.orchestrator.say.merged_work import find_work
 from bot.record.reverts import MergedChange, RevertTask
 from bot.state.base_branches import find_configured_base, is_side_branch
 from bot.state.feature_tables.joint_runs import has_state
@@ -41,6 +40,7 @@ from bot.state.model import State
 from bot.state.visibility import may_readers_know
 from bot.work.endings import find_reason_to_leave_out, is_dropped, is_open
 from bot.work.graph import find_reachable
+from bot.work.merged_work import find_work
 from bot.work.plan import is_pull_request
 from bot.work.status import WorkModel
 

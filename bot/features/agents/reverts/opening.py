@@ -10,7 +10,6 @@ from bot.github.writes.new_issue import IssueFiled, NewIssue, close_duplicate_is
 from bot.github.writes.task import WriteTask
 from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.reverts import find_revert_plan
 from bot.record.action import Action
 from bot.record.kind import kind
 from bot.record.payload import Done
@@ -22,6 +21,7 @@ from bot.text.disarm import disarm_words
 from bot.text.plain import to_plain_line
 from bot.text.reverts import unwrap_revert_title
 from bot.text.templates import Markdown
+from bot.work.revert_states import find_revert_plan
 
 _MAX_QUOTED_TITLE_CHARS = MAX_PROPOSED_TITLE_LENGTH - 20
 

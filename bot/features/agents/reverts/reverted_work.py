@@ -4,16 +4,16 @@ from collections.abc import Collection, Iterable, Sequence
 
 from bot.basics.vocabulary import IssueId, ItemKind, ItemState, RepoId
 from bot.features.agents.reverts.facts import RevertList, StayingPull, StayReason
-from bot.orchestrator.say.merged_work import find_work, is_merged
-from bot.orchestrator.say.reverts import PullRevert, find_pull_revert, find_revert_plan
 from bot.state.feature_tables.drops import is_reverted
 from bot.state.feature_tables.reverts import REVERT_ISSUES, find_revert_task
 from bot.state.feature_tables.uses import list_uses
 from bot.state.model import State
 from bot.work.endings import is_dropped, is_open
 from bot.work.graph import find_reachable
+from bot.work.merged_work import find_work, is_merged
 from bot.work.plan import is_pull_request
 from bot.work.pulls import list_issues_worked_on
+from bot.work.revert_states import PullRevert, find_pull_revert, find_revert_plan
 from bot.work.status import WorkModel
 
 

@@ -12,12 +12,12 @@ from bot.features.agents.reverts.reverted_work import (
     list_restoring_plans,
 )
 from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.reverts import find_revert_plan
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.state.feature_tables.pull_tests import get_pull_tests
 from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown, MessageTemplates
+from bot.work.revert_states import find_revert_plan
 
 TEXTS = MessageTemplates(__file__)
 MAX_NAMED_TAGS = 10

@@ -13,7 +13,6 @@ from bot.features.agents.reverts.facts import (
 )
 from bot.features.agents.reverts.opening import OpenRevert
 from bot.features.agents.reverts.reverted_work import select_undone_issues
-from bot.orchestrator.say.merged_work import is_revert_done
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
 from bot.state.feature_tables.batches import PLANS_BEING_FILED
@@ -21,6 +20,7 @@ from bot.state.feature_tables.claims import find_closing_items
 from bot.state.feature_tables.reverts import REVERT_ISSUES
 from bot.state.feature_tables.stated_reverts import STATED_REVERTS
 from bot.state.model import State
+from bot.work.merged_work import is_revert_done
 from bot.work.reverts import list_reverts_in_effect
 from bot.work.status import build_work_for_readers
 

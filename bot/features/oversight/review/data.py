@@ -16,10 +16,10 @@ from bot.findings.command_results import CommandResults
 from bot.findings.kinds import FindingKind
 from bot.findings.remark import Remark
 from bot.findings.wording import WordedVerdict
-from bot.orchestrator.say.reverts import RevertState
 from bot.record.pins import PackageChange
 from bot.record.proof import CommitProof
 from bot.state.feature_tables.merges import MergeStage
+from bot.work.revert_states import RevertState
 
 
 class NamedItem(Record):

@@ -54,7 +54,6 @@ from bot.orchestrator.inputs.name_lookup import get_thread_grammar, look_up_ment
 from bot.orchestrator.inputs.situation import Situation, TextRequest
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.merge_sequence import MergeStep, is_pull
-from bot.orchestrator.say.merged_work import is_work_reverted
 from bot.orchestrator.say.reverts import render_revert_notices
 from bot.orchestrator.say.wording import truncate_list
 from bot.record.detail import FeatureDetail
@@ -70,6 +69,7 @@ from bot.state.feature_tables.pushed_commits import list_commits_pushed_to_pull
 from bot.state.views import get_issue_ref
 from bot.text.mentions import ItemMention
 from bot.text.templates import Markdown, MessageTemplates
+from bot.work.merged_work import is_work_reverted
 
 TEXTS = MessageTemplates(__file__)
 

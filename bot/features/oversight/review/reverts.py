@@ -4,8 +4,9 @@ from bot.basics.vocabulary import IssueId, Language
 from bot.features.oversight.review.data import RevertRow
 from bot.features.oversight.review.issue_review import name_item
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.reverts import list_revert_notices, render_revert_notice
+from bot.orchestrator.say.reverts import render_revert_notice
 from bot.text.markdown.strip import strip_markdown
+from bot.work.revert_states import list_revert_notices
 
 
 def describe_reverts(item: IssueId, audience: Audience, language: Language) -> list[RevertRow]:

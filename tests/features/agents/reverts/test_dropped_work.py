@@ -8,11 +8,11 @@ from bot.features.agents.reverts.reverted_work import map_earlier_reverts
 from bot.features.agents.reverts.tools.arguments import ListRevert
 from bot.features.agents.reverts.watcher import RevertWatcher
 from bot.lab.sandbox import acts
-from bot.orchestrator.say.merged_work import is_work_reverted
 from bot.record.clients import AgentAttemptEnding
 from bot.record.reverts import REVERT_PROFILE
 from bot.runner_api.runs import End, Enroll, Next
 from bot.work.endings import is_done, is_dropped
+from bot.work.merged_work import is_work_reverted
 from bot.work.reasons import ReasonKind
 from bot.work.status import build_work_for_readers
 from tests.dashboard.visitor import Visitor

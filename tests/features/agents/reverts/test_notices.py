@@ -11,9 +11,9 @@ from bot.features.oversight.awareness.stage.position import PlanCondition, PlanP
 from bot.features.oversight.review.builder import describe_review
 from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox import acts
-from bot.orchestrator.say.reverts import list_revert_notices
 from bot.orchestrator.sync.follow_up import FollowUps
 from bot.text.markdown.strip import strip_markdown
+from bot.work.revert_states import list_revert_notices
 from bot.work.status import build_work_for_readers
 from tests.dashboard.visitor import Visitor, parse_form_fields
 from tests.features.agents.reverts.harness import RevertHarness

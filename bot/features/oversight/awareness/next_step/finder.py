@@ -27,13 +27,13 @@ from bot.findings.kinds import Weight
 from bot.findings.stored import drop_outdated_objections, list_pull_findings
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_sequence import is_pull
-from bot.orchestrator.say.merged_work import is_work_reverted
 from bot.state.feature_tables.landings import LANDINGS
 from bot.state.feature_tables.merges import MergeStage, find_merge_request
 from bot.state.feature_tables.repairs import find_issue_for_repair, is_repair_given_up, list_repair_causes
 from bot.state.feature_tables.replies import list_standing_replies
 from bot.state.feature_tables.wishes import list_wishes
 from bot.state.model import State
+from bot.work.merged_work import is_work_reverted
 from bot.work.plan import find_remaining_items
 from bot.work.reasons import ReasonKind, WorkStatus
 from bot.work.wishes import takes_wishes

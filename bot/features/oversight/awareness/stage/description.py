@@ -12,10 +12,10 @@ from bot.features.oversight.awareness.stage.position import (
     StageCounts,
 )
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.reverts import RevertState, list_revert_notices
 from bot.text.markdown.strip import strip_markdown
 from bot.text.templates import MessageTemplates
 from bot.work.count import PlanCount, count_plan
+from bot.work.revert_states import RevertState, list_revert_notices
 from bot.work.texts import render_also_open
 
 TEXTS = MessageTemplates(__file__)

@@ -14,7 +14,6 @@ from bot.features.plans.drafts.table import OPEN_DRAFTS, list_open_drafts
 from bot.features.pulls.merging.observed.dropped_work import list_dropped_issues
 from bot.features.pulls.merging.request.selection import find_open_pulls, find_parts
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.merged_work import is_work_reverted
 from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.batches import find_accepted_no_change
@@ -25,6 +24,7 @@ from bot.state.feature_tables.repairs import is_agent_pull
 from bot.work.endings import is_done
 from bot.work.landings import has_harmful_landing
 from bot.work.manual_steps import is_manual_step
+from bot.work.merged_work import is_work_reverted
 from bot.work.plan import (
     compute_progress,
     find_contained_work,

@@ -5,13 +5,12 @@ from collections.abc import Collection, Iterable, Iterator
 from bot.basics.vocabulary import IssueId
 from bot.findings.finding import Finding
 from bot.findings.kinds import FindingKind
-from bot.orchestrator.say.merge_sequence import list_contributing_items
-from bot.orchestrator.say.merged_work import find_work, is_merged
-from bot.orchestrator.say.reverts import map_open_reverts
 from bot.state.feature_tables.drops import is_reverted
 from bot.work.graph import find_reachable
 from bot.work.merge_dependencies import find_merge_dependencies
+from bot.work.merged_work import find_work, is_merged, list_contributing_items
 from bot.work.pulls import list_issues_worked_on
+from bot.work.revert_states import map_open_reverts
 from bot.work.reverts import is_revert
 from bot.work.status import WorkModel
 

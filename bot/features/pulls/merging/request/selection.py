@@ -7,11 +7,12 @@ from bot.basics.vocabulary import FOREVER, Instant, IssueId, Permission
 from bot.features.pulls.merging.request.dependencies import list_merge_obstacles, list_visible_dependencies
 from bot.features.pulls.merging.request.prediction_data import LeftOut, OmissionReason
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.merge_sequence import MergeSequence, compute_merge_sequence, is_pull, list_contributing_items
+from bot.orchestrator.say.merge_sequence import MergeSequence, compute_merge_sequence, is_pull
 from bot.state.feature_tables.landings import LANDINGS
 from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.model import State
 from bot.work.graph import find_reachable
+from bot.work.merged_work import list_contributing_items
 
 MAX_UNPACED_PULLS = 30
 """The list of so many pull requests fits into a minute beside polling, so nobody needs to wait for it."""

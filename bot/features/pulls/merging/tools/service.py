@@ -81,7 +81,6 @@ from bot.github.shared_reads import SharedReads
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_sequence import is_pull
-from bot.orchestrator.say.merged_work import is_work_reverted
 from bot.orchestrator.say.reverts import render_revert_notices
 from bot.record.merge_tests import MergeTestRegistration, RepositoryPattern
 from bot.record.plain import to_plain
@@ -94,6 +93,7 @@ from bot.state.model import State
 from bot.state.views import get_issue_ref
 from bot.text.markdown.strip import strip_markdown
 from bot.text.templates import Markdown
+from bot.work.merged_work import is_work_reverted
 
 STANDS_BACK_MESSAGE = "This installation stands back for another one. Merge there, or run `ecos takeover`."
 NO_RIGHT_MESSAGE = "To merge, you need write rights in the repository of each pull request."

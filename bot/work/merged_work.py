@@ -1,7 +1,8 @@
 """Says which work of an item is merged, and whether reverts have taken that back. Pure."""
 
+from collections.abc import Iterator
+
 from bot.basics.vocabulary import IssueId, ItemState
-from bot.orchestrator.say.merge_sequence import list_contributing_items
 from bot.state.feature_tables.batches import find_accepted_no_change
 from bot.state.feature_tables.claims import find_closing_items
 from bot.state.feature_tables.drops import DROPS, is_reverted
@@ -12,6 +13,18 @@ from bot.work.endings import is_done, is_open, is_open_by_revert
 from bot.work.graph import find_reachable
 from bot.work.plan import has_own_work_items, is_pull_request
 from bot.work.status import WorkModel
+
+
+def list_contributing_items(item: IssueId, work: WorkModel) -> Iterator[IssueId]:
+    """Yield the items that are the work of ``item``, the pull requests that close it, and those that its
+    entries cite.
+    """
+    yield from (*work.find_child_work_items(item), *work.get_neighbours(item).closed_by)
+    cited = (cited_item for entry in work.list_plan_work_entries(item) for cited_item in entry.cites)
+    snapshots = (
+        work.state.items.get(cited_item) for cited_item in cited if cited_item in work.get_neighbours(item).named
+    )
+    yield from (snapshot.id for snapshot in snapshots if snapshot and snapshot.is_open_pull)
 
 
 def find_work(item: IssueId, work: WorkModel) -> set[IssueId]:
