@@ -3,12 +3,12 @@
 import asyncio
 import secrets
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cached_property, partial
 from typing import Any
 
 from starlette.requests import Request
-from starlette.responses import Response
+from starlette.responses import JSONResponse, Response
 from starlette.types import Receive, Scope, Send
 
 from bot.api.http import (
@@ -19,8 +19,8 @@ from bot.api.http import (
     extend_deadline_for_wait,
     run_while_connected,
 )
-from bot.api.mcp_request import McpRequest, ProtocolError, parse_mcp_request
-from bot.api.mcp_server import SESSION_HEADER, McpPeer, McpReply, McpServer, build_error_reply
+from bot.api.mcp_calls import RunningCalls
+from bot.api.mcp_server import McpServer, load_mcp_package, parse_message
 from bot.api.operation import CallerRight, Tool, select_issue_token_tools
 from bot.api.operator import OperatorEndpoint
 from bot.api.rpc.server import MAX_NON_WORKER_BODY_BYTES, OperationRunner, has_right
@@ -35,6 +35,11 @@ from bot.webhooks.request_body import BodyRefused, Disconnected, read_body
 REQUEST_TOO_LARGE_TEXT = (
     f"the request has more than {MAX_NON_WORKER_BODY_BYTES:,} bytes, so nothing was done: send a shorter text"
 )
+SESSION_HEADER = "mcp-session-id"
+"""The header with the session id, which older clients repeat in each request.
+
+Nothing is stored under the id, so a client can go on after a restart. It only says whose call a cancellation means.
+"""
 _MCP_HEADERS_BY_STATUS = HEADERS_BY_STATUS | {405: {"allow": "POST"}}
 
 
@@ -47,54 +52,65 @@ class McpEndpoint:
     tokens: TokenManager
     operator: OperatorEndpoint
     settings: McpSettings
+    _running_calls: RunningCalls = field(default_factory=RunningCalls, init=False)
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         request = Request(scope)
         upload = RequestBody(receive)
-        headers = {}
         try:
             await self._check_http_request(request)
-            mcp_request = parse_mcp_request(
-                await read_body(scope, upload, MAX_NON_WORKER_BODY_BYTES, self.settings.deadline)
-            )
-            reply = await run_while_connected(receive, self._answer_message(request, mcp_request))
-            if mcp_request.method == "initialize":
-                headers[SESSION_HEADER] = secrets.token_hex(16)
-        except ProtocolError as error:
-            reply = build_error_reply(error)
+            body = await read_body(scope, upload, MAX_NON_WORKER_BODY_BYTES, self.settings.deadline)
+            response = await run_while_connected(receive, self._answer_message(request, body))
         except BodyRefused as refused:
             await upload.discard()
             status = refused.status
             message = REQUEST_TOO_LARGE_TEXT if status == 413 else str(refused)
-            reply = build_error_reply(ProtocolError(jsonrpc.get_error_code(status), message, status))
+            response = _build_error_response(status, jsonrpc.get_error_code(status), message)
         except Disconnected:
             return
-        headers |= _MCP_HEADERS_BY_STATUS.get(reply.status, {})
-        media_type = "application/json" if reply.body else None
-        await Response(reply.body, reply.status, headers, media_type)(scope, receive, send)
+        await response(scope, receive, send)
 
-    @cached_property
-    def _server(self) -> McpServer:
-        return McpServer(self.tools)
-
-    @cached_property
-    def _server_for_issue_tokens(self) -> McpServer:
-        """The server with only those tools that a token for one issue may call."""
-        return McpServer(select_issue_token_tools(self.tools))
-
-    async def _answer_message(self, request: Request, mcp_request: McpRequest) -> McpReply:
-        """Catch up with the group, check the token again, and let the right server answer ``mcp_request``.
-        Raises Refused.
-        """
-        tool = self.tools.get(str(mcp_request.params.get("name")))
-        if mcp_request.id is None or (tool and tool.local):
-            await self.tokens.group.try_catch_up()
-        else:
+    async def _answer_message(self, request: Request, body: bytes) -> Response:
+        """Catch up with the group, check the token again, and answer the message in ``body``. Raises BodyRefused."""
+        try:
+            message = parse_message(body)
+        except ValueError, RecursionError:
+            return _build_error_response(400, jsonrpc.PARSE_ERROR, "the message is not JSON")
+        await asyncio.shield(self._package_import)
+        if self._needs_group(message):
             await catch_up_with_group(self.tokens.group, request, self.settings.deadline / 1000)
+        else:
+            await self.tokens.group.try_catch_up()
         grant = self._authenticate_agent(request)
-        client = (grant, request.headers.get(SESSION_HEADER))
-        peer = McpPeer(partial(self._run_tool_with_deadline, request), client, request.headers)
-        return await (self._server_for_issue_tokens if grant.only else self._server).answer(mcp_request, peer)
+        server = McpServer(
+            tools=select_issue_token_tools(self.tools) if grant.only else self.tools,
+            call=partial(self._run_tool_with_deadline, request),
+            running_calls=self._running_calls,
+            client=(grant, request.headers.get(SESSION_HEADER)),
+            is_single_client=SESSION_HEADER in request.headers,
+        )
+        response = await server.answer_http(request.scope, message)
+        # The library does these two only for sessions that it stores, and those would end with a restart.
+        match message:
+            case {"method": "initialize"}:
+                response.headers[SESSION_HEADER] = secrets.token_hex(16)
+            case {"method": "notifications/cancelled", "params": {"requestId": request_id}}:
+                self._running_calls.cancel(server.client, request_id)
+        return response
+
+    @cached_property
+    def _package_import(self) -> asyncio.Task[None]:
+        # In a thread, so that webhooks and heartbeats go on meanwhile.
+        return asyncio.create_task(asyncio.to_thread(load_mcp_package))
+
+    def _needs_group(self, message: object) -> bool:
+        """Tell whether ``message`` must be refused if this member cannot catch up with its group."""
+        match message:
+            case {"id": _, "params": {"name": str(name)}} if name in self.tools:
+                return not self.tools[name].local
+            case {"id": _}:
+                return True
+        return False
 
     async def _check_http_request(self, request: Request) -> None:
         """Raise Refused unless the host, the origin, the token and the method of ``request`` are allowed."""
@@ -138,3 +154,8 @@ class McpEndpoint:
                 f"ecos had no answer within {seconds:g} s. It may still do it: "
                 "look at inbox or context before you try again"
             ) from None
+
+
+def _build_error_response(status: int, code: int, message: str) -> Response:
+    body = {"jsonrpc": "2.0", "id": None, "error": {"code": code, "message": message}}
+    return JSONResponse(body, status, _MCP_HEADERS_BY_STATUS.get(status))

@@ -1,29 +1,33 @@
-"""Answers the messages of MCP, whether they come over HTTP or stdio. Each request stands alone."""
+"""Offers tools to one client of MCP, over stdio or HTTP. The package ``mcp`` speaks the protocol."""
 
 import asyncio
+import io
+import json
+import os
+import sys
 from collections.abc import Awaitable, Callable, Hashable, Mapping
-from dataclasses import dataclass
-from functools import cached_property
-from time import monotonic
-from typing import Any, NamedTuple
+from contextlib import suppress
+from dataclasses import dataclass, field
+from functools import cache
+from importlib import import_module
+from typing import IO, Any, cast
 
+import anyio
 import structlog
+from mcp import MCPError, stdio_server, types
+from mcp.server import CacheHint, Server, ServerRequestContext
+from mcp.server.streamable_http_manager import StreamableHTTPSessionManager
+from starlette.datastructures import MutableHeaders
+from starlette.responses import Response
+from starlette.types import Message, Scope
 
 from bot import __version__
 from bot.api.arguments import JsonObject, build_failure, get_wait_seconds
-from bot.api.mcp_request import (
-    HANDSHAKE_REVISIONS,
-    SUPPORTED_REVISIONS,
-    McpRequest,
-    ProtocolError,
-    dump_compact_json,
-    is_modern_revision,
-)
+from bot.api.mcp_calls import RunningCall, RunningCalls
 from bot.api.mcp_tools import describe_tool, parse_tool_arguments
 from bot.api.operation import Tool
 from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.config.values import quote_for_error
-from bot.messaging.jsonrpc import INTERNAL_ERROR, INVALID_PARAMS, METHOD_NOT_FOUND
 from bot.record.plain import to_plain
 
 ToolCall = Callable[[Tool[Any, Any], Any], Awaitable[Mapping[str, Any]]]
@@ -41,183 +45,136 @@ INSTRUCTIONS = (
     "Look at inbox between steps. If context lists a session, join it, and write what you learn with session_note."
 )
 
-SERVER_INFO = {"name": "ecos", "version": __version__}
-SERVER_DESCRIPTION = {"capabilities": {"tools": {}}, "instructions": INSTRUCTIONS}
-CACHE_HINTS = {"ttlMs": 300_000, "cacheScope": "private"}
-"""How clients may cache the list of tools.
-
-The list changes only with an upgrade. It needs a token, so no shared cache may keep it.
-"""
-
-SESSION_HEADER = "mcp-session-id"
-"""The header with the session id, which older clients repeat in each request.
-
-Nothing is stored under the id: it only says whose call a cancellation means.
-"""
-MIN_CLIENT_TIMEOUT_SECONDS = 10.0
-"""Two calls of a client that begin closer together than this are meant to run side by side, and are no retry."""
-SUPERSEDED_RESULT = {
-    "ok": False,
-    "reason": "superseded",
-    "message": "A later call of this client took its place. Workers that wait side by side need a connection each.",
-}
-
 log = structlog.get_logger()
 
 
-@dataclass(frozen=True, slots=True)
-class McpPeer:
-    """The client that sent a message, with the function that runs tools for it."""
-
-    call: ToolCall
-    key: Hashable = None
-    """Identifies the client. It can cancel the calls that were made with the same key."""
-    headers: Mapping[str, str] | None = None
-    """The HTTP headers of the request, or None over stdio."""
-
-    @property
-    def is_single_client(self) -> bool:
-        """Whether ``key`` stands for exactly one client. Without a session, all clients with the same token
-        have the same key.
-        """
-        return self.headers is None or SESSION_HEADER in self.headers
+def load_mcp_package() -> None:
+    """Import the package ``mcp``, which takes about a second. Call this before a server is used."""
+    # It imports OpenTelemetry, which fails if a setting such as OTEL_PROPAGATORS=b3 names a missing plugin.
+    hidden = {name: os.environ.pop(name) for name in list(os.environ) if name.startswith("OTEL_")}
+    try:
+        import_module("mcp")
+    finally:
+        os.environ.update(hidden)
 
 
-@dataclass(slots=True)
-class _RunningCall:
-    """A call of a tool that is in progress."""
-
-    key: Hashable
-    number: object
-    """The JSON-RPC id of the request."""
-    tool: object
-    began: float
-    waits: bool = False
-    """Whether the call asked to wait for news."""
-    superseded: bool = False
-
-
-class McpReply(NamedTuple):
-    """The HTTP status and the body that answer a message. The body is empty for a notification or a cancelled call."""
-
-    status: int = 202
-    body: bytes = b""
-
-
-def build_error_reply(error: ProtocolError, request_id: str | int | None = None) -> McpReply:
-    message = {"jsonrpc": "2.0", "id": request_id, "error": error.error}
-    return McpReply(error.status, dump_compact_json(message).encode())
-
-
+@dataclass
 class McpServer:
-    """Answers the messages of MCP for a set of tools, and tracks the running calls so that they can be cancelled."""
+    """Serves one client: for all of standard input, or for one HTTP request."""
 
-    def __init__(self, tools: Mapping[str, Tool[Any, Any]]) -> None:
-        self._tools = tools
-        self._running_calls: dict[asyncio.Task[JsonObject], _RunningCall] = {}
+    tools: Mapping[str, Tool[Any, Any]]
+    call: ToolCall
+    running_calls: RunningCalls = field(default_factory=RunningCalls)
+    client: Hashable = None
+    """Identifies the client among ``running_calls``."""
+    is_single_client: bool = True
+    """Whether ``client`` stands for exactly one. Without a session, it stands for all with the same token."""
+    _was_cancelled: bool = field(default=False, init=False)
 
-    @cached_property
-    def _tool_list(self) -> JsonObject:
-        return {"tools": [*map(describe_tool, self._tools.values())]}
+    async def serve_stdio(self) -> None:
+        """Answer the messages of standard input. Its end cancels the calls that are still running."""
+        server = self._build_server()
+        stdin = anyio.wrap_file(cast("IO[str]", _RepairedInput()))
+        with suppress(OSError):  # the client has closed standard output
+            async with stdio_server(stdin) as (incoming, outgoing):
+                await server.run(incoming, outgoing, server.create_initialization_options())
 
-    async def answer(self, request: McpRequest, peer: McpPeer) -> McpReply:
-        if request.id is None:
-            if request.method == "notifications/cancelled":
-                self._cancel_call(peer, request.params.get("requestId"))
-            return McpReply()
-        modern = True
-        try:
-            modern = is_modern_revision(request, peer.headers)
-            result = await self._dispatch_method(request, peer, modern)
-        except ProtocolError as error:
-            # Older clients take any other status for a failure of the connection.
-            error.status = error.status if modern else 200
-            return build_error_reply(error, request.id)
+    async def answer_http(self, scope: Scope, message: object) -> Response:
+        """Return the response to the HTTP request with ``scope``, whose body was ``message``."""
+        scope = dict(scope)
+        headers = MutableHeaders(scope=scope)
+        # The library insists on these, but a script with curl sends others.
+        headers.update({"accept": "*/*", "content-type": "application/json"})
+        received: asyncio.Queue[Message] = asyncio.Queue()
+        received.put_nowait({"type": "http.request", "body": dump_compact_json(message).encode()})
+        sent: asyncio.Queue[Message] = asyncio.Queue()
+        manager = StreamableHTTPSessionManager(self._build_server(), json_response=True, stateless=True)
+        async with manager.run():
+            await manager.handle_request(scope, received.get, sent.put)
+        if self._was_cancelled:  # the client of TypeScript reports an answer that it no longer expects as an error
+            return Response(status_code=202)
+        status = sent.get_nowait()["status"]
+        body = sent.get_nowait()["body"]
+        return Response(body, status, media_type="application/json" if body else None)
+
+    def _build_server(self) -> Server[Any]:
+        # The tools change only with an upgrade. Their list needs a token, so no shared cache may keep it.
+        cache_hint = CacheHint(ttl_ms=300_000, scope="private")
+        return Server(
+            "ecos",
+            version=__version__,
+            instructions=INSTRUCTIONS,
+            cache_hints={"tools/list": cache_hint, "server/discover": cache_hint},
+            get_tool_input_schema=lambda _: None,  # no argument is a header, so a call need not list the tools first
+            on_list_tools=self._list_tools,
+            on_call_tool=self._call_tool,
+        )
+
+    async def _list_tools(
+        self, _: ServerRequestContext[Any], params: types.PaginatedRequestParams | None
+    ) -> types.ListToolsResult:
+        if params and params.cursor:
+            raise MCPError(types.INVALID_PARAMS, "the list has one page: send no cursor")
+        return types.ListToolsResult(tools=[*map(_build_listed_tool, self.tools.values())])
+
+    async def _call_tool(
+        self, context: ServerRequestContext[Any], params: types.CallToolRequestParams
+    ) -> types.CallToolResult:
+        if params.name not in self.tools:
+            message = f"there is no tool {quote_for_error(params.name)}: use {', '.join(self.tools)}"
+            raise MCPError(types.INVALID_PARAMS, message)
+        running = RunningCall(client=self.client, request_id=context.request_id, tool=params.name)
+        if self.is_single_client:
+            self.running_calls.cancel_superseded(running)
+        result = await self.running_calls.run(running, self._run_tool(running, params.arguments or {}))
         if result is None:
-            return McpReply()
-        if modern:
-            meta = {"io.modelcontextprotocol/serverInfo": SERVER_INFO}
-            result = result | {"resultType": "complete", "_meta": meta}
-        return McpReply(200, dump_compact_json({"jsonrpc": "2.0", "id": request.id, "result": result}).encode())
+            self._was_cancelled = True
+            raise MCPError(types.INTERNAL_ERROR, "the call was cancelled")
+        text = dump_compact_json(result)
+        return types.CallToolResult(
+            content=[types.TextContent(text=text)],
+            structured_content=json.loads(text),
+            is_error=result.get("ok") is False,
+        )
 
-    async def _dispatch_method(self, request: McpRequest, peer: McpPeer, modern: bool) -> JsonObject | None:
-        """Return the result of the request's method, or None if the call was cancelled. Raises ProtocolError."""
-        match request.method:
-            case "tools/call":
-                return await self._run_cancellable_call(request, peer)
-            case "tools/list" if request.params.get("cursor"):
-                raise ProtocolError(INVALID_PARAMS, "the list has one page: send no cursor")
-            case "tools/list":
-                return self._tool_list | (CACHE_HINTS if modern else {})
-            case "server/discover":
-                return {"supportedVersions": SUPPORTED_REVISIONS} | SERVER_DESCRIPTION | CACHE_HINTS
-            case "initialize" if not modern:
-                requested_revision = request.params.get("protocolVersion")
-                revision = requested_revision if requested_revision in HANDSHAKE_REVISIONS else HANDSHAKE_REVISIONS[0]
-                return {"protocolVersion": revision, "serverInfo": SERVER_INFO, **SERVER_DESCRIPTION}
-            case "ping" if not modern:
-                return {}
-        raise ProtocolError(METHOD_NOT_FOUND, f"ecos has no method {quote_for_error(request.method)}", 404)
-
-    def _cancel_call(self, peer: McpPeer, request_id: object) -> None:
-        for task, running in self._running_calls.items():
-            if (running.key, running.number) == (peer.key, request_id):
-                task.cancel()
-
-    def _cancel_superseded_calls(self, later: _RunningCall) -> None:
-        """Cancel the client's earlier waiting calls of the same tool, which the call ``later`` replaces.
-
-        Some clients time out without cancelling, and call again. The first call would then get the issue, and
-        nobody would hear of it.
-        """
-        for task, running in self._running_calls.items():
-            is_repeated = running.waits and (running.key, running.tool) == (later.key, later.tool)
-            if is_repeated and later.began - running.began >= MIN_CLIENT_TIMEOUT_SECONDS:
-                running.superseded |= task.cancel()
-
-    async def _run_cancellable_call(self, request: McpRequest, peer: McpPeer) -> JsonObject | None:
-        """Run a call of a tool in a task that its client can cancel.
-
-        Return None if the client cancelled it, and a refusal if a later call superseded it.
-        """
-        running = _RunningCall(peer.key, request.id, request.params.get("name"), monotonic())
-        if peer.is_single_client:
-            self._cancel_superseded_calls(running)
-        task = asyncio.create_task(self._call_tool(request.params, peer.call, running))
-        self._running_calls[task] = running
+    async def _run_tool(self, running: RunningCall, arguments: JsonObject) -> JsonObject:
+        tool = self.tools[running.tool]
         try:
-            await asyncio.wait({task})
-            if task.cancelled():
-                return _wrap_tool_result(SUPERSEDED_RESULT) if running.superseded else None
-            return task.result()
-        finally:
-            del self._running_calls[task]
-            task.cancel()
-
-    async def _call_tool(self, params: JsonObject, call: ToolCall, running: _RunningCall) -> JsonObject:
-        name = str(params.get("name"))
-        arguments = params.get("arguments")
-        if (tool := self._tools.get(name)) is None:
-            message = f"there is no tool {quote_for_error(name)}: use {', '.join(self._tools)}"
-            raise ProtocolError(INVALID_PARAMS, message)
-        if not isinstance(arguments, dict | None):
-            raise ProtocolError(INVALID_PARAMS, "params.arguments must be an object")
-        try:
-            typed = parse_tool_arguments(tool, arguments or {})
+            typed = parse_tool_arguments(tool, arguments)
             running.waits = get_wait_seconds(typed) > 0
-            result = to_plain(await call(tool, typed))
+            return cast("JsonObject", to_plain(await self.call(tool, typed)))
         except (UserMistake, Misconfigured, Outage) as error:
-            result = build_failure(error)
+            return dict(build_failure(error))
         except Exception:
-            log.exception("a tool failed", tool=name)
-            message = "this is a bug in ecos: its log has the details"
-            raise ProtocolError(INTERNAL_ERROR, message, 200) from None
-        return _wrap_tool_result(result)
+            log.exception("a tool failed", tool=running.tool)
+            raise MCPError(types.INTERNAL_ERROR, "this is a bug in ecos: its log has the details") from None
 
 
-def _wrap_tool_result(result: Mapping[str, Any]) -> JsonObject:
-    return {
-        "content": [{"type": "text", "text": dump_compact_json(result)}],
-        "structuredContent": result,
-        "isError": result.get("ok") is False,
-    }
+@cache
+def _build_listed_tool(tool: Tool[Any, Any]) -> types.Tool:
+    return types.Tool.model_validate(describe_tool(tool))
+
+
+class _RepairedInput(io.TextIOBase):
+    """Standard input, without the byte order marks and lone surrogates for which the library refuses a message."""
+
+    def readline(self, size: int = -1, /) -> str:  # type: ignore[override]
+        line = sys.stdin.buffer.readline(size)
+        try:
+            return dump_compact_json(parse_message(line))
+        except ValueError, RecursionError:
+            return line.decode(errors="replace")
+
+
+def parse_message(data: bytes) -> object:
+    """Return the JSON value of ``data``. Raises ValueError or RecursionError if it is no JSON."""
+    return json.loads(data.decode("utf-8-sig", "replace"))
+
+
+def dump_compact_json(value: Any) -> str:
+    """Return ``value`` as JSON without spaces.
+
+    Each lone surrogate, such as half an emoji, becomes ``?``, since many programs cannot read it.
+    """
+    text = json.dumps(value, ensure_ascii=False, separators=(",", ":"))
+    return text.encode(errors="replace").decode()

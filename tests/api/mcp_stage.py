@@ -7,6 +7,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
+import httpx2
 import jsonschema_rs
 import pytest
 from starlette.applications import Starlette
@@ -25,8 +26,8 @@ from bot.config.messaging import McpSettings
 from bot.log.memory import MemoryHistory
 from bot.log.solo import SoloLog
 from bot.messaging.group import ReplicaGroup
-from bot.messaging.tokens import TokenManager
-from bot.record.clients import ApiTokenGrant
+from bot.messaging.tokens import TokenManager, hash_token
+from bot.record.clients import ApiTokenAddedOrRevoked, ApiTokenGrant
 from bot.system.clock import wall_clock
 
 
@@ -47,6 +48,15 @@ def require_mcp_client_path(*parts: str) -> Path:
     if not folder.exists():
         pytest.skip("no other clients here: make clients")
     return folder.joinpath(*parts)
+
+
+def connect_in_memory(run: OperationRunner) -> httpx2.AsyncClient:
+    """Return an agent's client of ``/mcp`` that needs no socket, with ``run`` in place of the bot."""
+    tokens = TokenManager(None, None, ReplicaGroup())
+    tokens.apply_change(1, ApiTokenAddedOrRevoked(hash_token("of-agent"), ApiTokenGrant("a", agent=True)))
+    endpoint = McpEndpoint(TOOLS, run, tokens, OperatorEndpoint("t", run), McpSettings(deadline=DAY))
+    headers = {"authorization": "Bearer of-agent"}
+    return httpx2.AsyncClient(transport=httpx2.ASGITransport(endpoint), base_url="http://localhost", headers=headers)
 
 
 @asynccontextmanager

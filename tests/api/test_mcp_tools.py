@@ -5,7 +5,7 @@ import subprocess
 import pytest
 
 from bot.api.arguments import build_failure
-from bot.api.mcp_request import dump_compact_json
+from bot.api.mcp_server import dump_compact_json
 from bot.api.mcp_tools import describe_tool
 from bot.app.operations import TOOLS
 from bot.basics.errors import UserMistake

@@ -36,6 +36,10 @@ bot.request("POST", "/mcp", write_note("by HTTP " + long), {"authorization": "Be
 bot.getresponse().read()
 print("printed", long, short)
 with subprocess.Popen([*ecos, "mcp"], stdin=-1, stdout=-1, text=True) as server:
+    start = {"protocolVersion": "2025-11-25", "capabilities": {}, "clientInfo": {"name": "a", "version": "1"}}
+    initialize = {"jsonrpc": "2.0", "id": 0, "method": "initialize", "params": start}
+    print(json.dumps(initialize), file=server.stdin, flush=True)
+    server.stdout.readline()
     print(write_note("by stdio " + short), file=server.stdin, flush=True)
     server.stdout.readline()
 subprocess.run([*ecos, "ask", item, "by terminal " + short])

@@ -4,15 +4,14 @@ import asyncio
 import signal
 import sys
 from collections.abc import Mapping
-from contextlib import aclosing, suppress
+from contextlib import aclosing
 from functools import partial
 
 import click
 import structlog
 
-from bot.api.mcp_request import McpRequest, ProtocolError, parse_mcp_request
 from bot.api.mcp_route import REQUEST_TOO_LARGE_TEXT
-from bot.api.mcp_server import McpPeer, McpReply, McpServer, build_error_reply
+from bot.api.mcp_server import McpServer, load_mcp_package
 from bot.api.operation import Tool, select_issue_token_tools
 from bot.api.rpc.server import MAX_NON_WORKER_BODY_BYTES
 from bot.app.operations import TOOLS
@@ -39,34 +38,8 @@ def mcp_command(environment: Mapping[str, str]) -> None:
     structlog.configure(logger_factory=structlog.PrintLoggerFactory(sys.stderr))
     signal.signal(signal.SIGINT, signal.SIG_DFL)  # else Ctrl-C waits for one more line of input
     tools = select_issue_token_tools(TOOLS) if remote.is_started_by_runner(environment) else TOOLS
-    asyncio.run(_serve_stdio(McpServer(tools), McpPeer(partial(_forward_tool_call, environment))))
-
-
-async def _serve_stdio(server: McpServer, peer: McpPeer) -> None:
-    """Read MCP requests from standard input, and answer them concurrently.
-
-    The end of standard input cancels the calls that are still running.
-    """
-
-    async def answer_request(request: McpRequest) -> None:
-        _write_reply(await server.answer(request, peer))
-
-    tasks: set[asyncio.Task[None]] = set()
-    # In a thread, since the event loop of Windows cannot watch standard input.
-    while line := await asyncio.to_thread(sys.stdin.buffer.readline):
-        try:
-            if line.strip():
-                tasks.add(task := asyncio.create_task(answer_request(parse_mcp_request(line))))
-                task.add_done_callback(tasks.discard)
-        except ProtocolError as error:
-            _write_reply(build_error_reply(error))
-
-
-def _write_reply(reply: McpReply) -> None:
-    if reply.body:
-        with suppress(OSError):  # the client is gone, so standard input ends too
-            sys.stdout.buffer.write(reply.body + b"\n")
-            sys.stdout.buffer.flush()
+    load_mcp_package()
+    asyncio.run(McpServer(tools, partial(_forward_tool_call, environment)).serve_stdio())
 
 
 async def _forward_tool_call[Params, Result](

@@ -10,7 +10,7 @@ from typing import Any
 from bot.api.arguments import Arguments, JsonObject, NameArguments
 from bot.api.at_leader import LeaderHandlers
 from bot.api.calls import Calls, OperationRunner
-from bot.api.mcp_request import dump_compact_json
+from bot.api.mcp_server import dump_compact_json
 from bot.api.operation import HandlerParts, Operation, Tool
 from bot.app.operations import OPERATIONS
 from bot.basics.vocabulary import RepoName
