@@ -185,11 +185,9 @@ class EtcdGateway:
             nonlocal connection
             if step == "connection.connect_tcp.complete":
                 connection = details["return_value"]
-            # httpcore2 closes it after an error in the handshake, but not after a cancellation.
-            handshake_failed = step == "connection.start_tls.failed"
             # The first step after connecting. Closing the client skipped this connection, since it was not open yet.
             client_closed = step == "http11.send_request_headers.started" and self._http.is_closed
-            if connection is not None and (handshake_failed or client_closed):
+            if connection is not None and client_closed:
                 await connection.aclose()
 
         request.extensions["trace"] = trace_connection

@@ -5,7 +5,6 @@ import ssl
 import time
 
 import httpx2
-from socksio import SOCKSError
 
 from bot.runner.agents.activity import tell_person
 from bot.runner.agents.progress import GatewayOutage, ProgramProgress
@@ -29,7 +28,7 @@ async def is_answering(gateway: Gateway) -> bool:
         return str(await wait_for(_fetch_status(gateway), PROBE_TIMEOUT_SECONDS)) not in _DOWN_STATUSES
     except httpx2.ProxyError as error:  # The proxy may also forbid what it allows the agent.
         return not str(error).startswith(_DOWN_STATUSES)
-    except (httpx2.TransportError, SOCKSError, TimeoutError, OSError, UnicodeError) as error:
+    except (httpx2.TransportError, TimeoutError, OSError, UnicodeError) as error:
         return _is_about_certificate(error)  # The agent may trust other authorities than ecos.
 
 

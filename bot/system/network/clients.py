@@ -4,11 +4,11 @@ Each client is for one origin. Creating one raises Misconfigured if the proxy or
 wrongly.
 """
 
+import asyncio
 import ssl
 from typing import Any
 
 import httpx2
-from socksio import SOCKSError
 
 from bot.system.network.authorities import load_ssl_context
 from bot.system.network.failures import ConnectionBlocked, explain_connection_error, explain_proxy_refusal
@@ -21,7 +21,7 @@ This must be shorter than any server's limit (uvicorn: 5 s), or a POST may use a
 closed.
 """
 PROXY_TIMEOUT_SECONDS = 10.0
-"""The time limit for each answer of a proxy while it connects, if the client has no limit for connecting."""
+"""The time limit for the handshake with a proxy, if the client has no limit for connecting."""
 
 
 def create_client(url: httpx2.URL | str, **options: Any) -> httpx2.AsyncClient:
@@ -68,11 +68,13 @@ def _create_empty_ssl_context() -> ssl.SSLContext:
 class _ProxyHandshake:
     """Tracks whether the proxy has connected a request yet, by following httpcore2's trace of the request.
 
-    httpcore2 waits for a SOCKS proxy without a time limit, and leaves the socket open if the handshake fails.
+    httpcore2 waits for a proxy as long as for a response, which is forever for a stream of events. It also leaves the
+    socket to a SOCKS proxy open if the handshake fails.
     """
 
     def __init__(self, request: httpx2.Request) -> None:
         self.is_done = False
+        self.timeout = asyncio.timeout(None)
         self._stream: Any = None
         self._timeout_seconds = request.extensions.get("timeout", {}).get("connect") or PROXY_TIMEOUT_SECONDS
         self._next_trace = request.extensions.get("trace")
@@ -85,20 +87,16 @@ class _ProxyHandshake:
     async def _on_trace_event(self, step: str, details: dict[str, Any]) -> None:
         if step.endswith("connect_tcp.complete"):
             self._stream = details["return_value"]
-            self._add_read_timeout()
-        if step.endswith("send_request_headers.started"):
-            self.is_done = details["request"].method != b"CONNECT"
+            self._set_deadline(asyncio.get_running_loop().time() + self._timeout_seconds)
+        if step.endswith("send_request_headers.started") and details["request"].method != b"CONNECT":
+            self.is_done = True
+            self._set_deadline(None)
         if self.is_done and self._next_trace is not None:
             await self._next_trace(step, details)
 
-    def _add_read_timeout(self) -> None:
-        """Give each read from the proxy's stream a time limit until the handshake is done."""
-        read = self._stream.read
-
-        async def read_with_timeout(max_bytes: int, timeout: float | None = None) -> Any:
-            return await read(max_bytes, timeout if self.is_done else self._timeout_seconds)
-
-        self._stream.read = read_with_timeout
+    def _set_deadline(self, when: float | None) -> None:
+        if not self.timeout.expired():
+            self.timeout.reschedule(when)
 
 
 class _ExplainingTransport(httpx2.AsyncHTTPTransport):
@@ -121,13 +119,13 @@ class _ExplainingTransport(httpx2.AsyncHTTPTransport):
     async def _send_through_proxy(self, proxy: Proxy, request: httpx2.Request) -> httpx2.Response:
         handshake = _ProxyHandshake(request)
         try:
-            response = await super().handle_async_request(request)
+            async with handshake.timeout:
+                response = await super().handle_async_request(request)
         except BaseException as error:
             if handshake.is_done or isinstance(error, httpx2.PoolTimeout):
                 raise
-            self._drop_failed_connections()
             await handshake.close_stream()
-            if isinstance(error, httpx2.TransportError | SOCKSError | OSError):
+            if isinstance(error, httpx2.TransportError | OSError):
                 explanation = explain_connection_error(error, proxy, is_connecting=True)
                 raise ConnectionBlocked(str(explanation)) from error
             raise
@@ -135,10 +133,3 @@ class _ExplainingTransport(httpx2.AsyncHTTPTransport):
             await response.aclose()
             raise ConnectionBlocked(explain_proxy_refusal("407", proxy))
         return response
-
-    def _drop_failed_connections(self) -> None:
-        """Remove the tunnels whose handshake failed. httpcore2 counts them as busy forever, until its pool is full."""
-        in_use = [request.connection for request in self._pool._requests]  # noqa: SLF001
-        for connection in self._pool.connections:
-            if connection not in in_use and not connection.is_idle():
-                self._pool._connections.remove(connection)  # noqa: SLF001
