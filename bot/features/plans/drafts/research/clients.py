@@ -1,4 +1,4 @@
-"""Makes one request to arXiv or Crossref, with the packages ``arxiv`` and ``habanero``. It blocks, and is not retried.
+"""Makes one request to arXiv, or to Crossref with the package ``habanero``. It blocks, and is not retried.
 
 https://info.arxiv.org/help/api/user-manual.html, https://github.com/CrossRef/rest-api-doc
 """
@@ -9,9 +9,8 @@ import time
 from collections.abc import Iterator
 from typing import Any
 from urllib.parse import quote, urlencode
+from xml.etree import ElementTree as ET
 
-import arxiv
-from arxiv._feed import parse as parse_feed
 from habanero import Crossref
 
 from bot.config.research import ResearchSettings
@@ -31,6 +30,7 @@ from bot.system.network.libraries import explain_library_failure
 from bot.text.bot_address import strip_hidden_characters
 from bot.text.plain import truncate_line
 
+_ARXIV_NAMESPACES = {"": "http://www.w3.org/2005/Atom", "arxiv": "http://arxiv.org/schemas/atom"}
 _CROSSREF_DATE_FIELDS = ("issued", "published-print", "published-online")
 _CROSSREF_FIELDS = ["DOI", "title", "subtitle", "author", *_CROSSREF_DATE_FIELDS]
 _TITLE_MARKUP = re.compile(r"</?(?:i|b|u|em|strong|sub|sup|scp|tt|mml:\w+)\b[^<>]*>")
@@ -75,22 +75,37 @@ def _parse_retry_after(retry_after: str) -> float:
     return date.timestamp() - time.time() if date else 0
 
 
-def _fetch_arxiv_results(url: str, timeout: float) -> list[arxiv.Result]:
-    """Fetch one page of arXiv's feed, and return its entries.
-
-    The package's own client is not used, since it has no timeout, ignores Retry-After, and takes an error or a web
-    page for a result.
-    """
+def _fetch_arxiv_entries(url: str, timeout: float) -> list[ET.Element]:
+    """Fetch one page of arXiv's feed, and return the entries that have an id and dates."""
     with create_blocking_client(url, timeout=timeout, follow_redirects=True) as client:
         response = client.get(url, headers={"user-agent": "ecos"})
     feed = response.content.rstrip()
     if re.search(rb"<id>[^<]*/api/errors#incorrect_id", feed):
         raise IdRefused
     response.raise_for_status()
-    parsed = parse_feed(feed)
-    if parsed.malformed or not feed.endswith(b"</feed>") or re.search(rb"<id>[^<]*/api/errors", feed):
+    is_feed = feed.endswith(b"</feed>") and b"<!DOCTYPE" not in feed  # a DTD could declare entities that fill memory
+    if not is_feed or re.search(rb"<id>[^<]*/api/errors", feed):
         raise ValueError("no feed of papers")
-    return list(parsed.results)
+    entries = ET.fromstring(feed).findall("entry", _ARXIV_NAMESPACES)  # noqa: S314 it has no DTD
+    return [entry for entry in entries if all(_get_text(entry, name) for name in ("id", "published", "updated"))]
+
+
+def _get_text(element: ET.Element, name: str) -> str:
+    return element.findtext(name, "", _ARXIV_NAMESPACES).strip()
+
+
+def _parse_arxiv_entry(entry: ET.Element) -> Paper:
+    short_id = _get_text(entry, "id").rpartition("arxiv.org/abs/")[2]
+    authors = entry.findall("author", _ARXIV_NAMESPACES)[:50]
+    years = [_get_text(entry, name)[:4] for name in ("published", "updated")]
+    for name in ("arxiv:journal_ref", "arxiv:comment"):
+        years += re.findall(r"\b(?:19|20)[0-9]{2}\b", _get_text(entry, name))
+    return Paper(
+        re.sub(r"v[0-9]+$|\.[A-Za-z-]+(?=/)", "", short_id),
+        _clean_single_line(_get_text(entry, "title"), 300),
+        tuple(_clean_single_line(_get_text(author, "name"), 60) for author in authors),
+        tuple(map(int, years)),
+    )
 
 
 def _query_arxiv(query: PaperQuery, settings: ResearchSettings) -> Iterator[Paper]:
@@ -112,14 +127,7 @@ def _query_arxiv(query: PaperQuery, settings: ResearchSettings) -> Iterator[Pape
     size = max(RESULTS_PER_PAGE, len(ids))
     parameters = {"search_query": terms, "id_list": ",".join(ids), "start": start, "max_results": size}
     url = f"{settings.arxiv}?{urlencode(parameters)}&sortBy=relevance&sortOrder=descending"
-    for result in _fetch_arxiv_results(url, settings.timeout)[:size]:
-        later_years = re.findall(r"\b(?:19|20)[0-9]{2}\b", f"{result.journal_ref} {result.comment}")
-        yield Paper(
-            re.sub(r"v[0-9]+$|\.[A-Za-z-]+(?=/)", "", result.get_short_id()),
-            _clean_single_line(result.title, 300),
-            tuple(_clean_single_line(author.name, 60) for author in result.authors[:50]),
-            (result.published.year, result.updated.year, *map(int, later_years)),
-        )
+    yield from map(_parse_arxiv_entry, _fetch_arxiv_entries(url, settings.timeout)[:size])
 
 
 def _query_crossref(query: PaperQuery, settings: ResearchSettings) -> Iterator[Paper]:

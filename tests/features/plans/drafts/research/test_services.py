@@ -57,6 +57,8 @@ async def test_paper_cache_is_bounded_and_expires(monkeypatch: pytest.MonkeyPatc
     [
         ("arxiv", arxiv.error("busy", 200)),
         ("arxiv", Response(200, {}, b"Rate exceeded.")),
+        ("arxiv", Response(200, {}, b'<!DOCTYPE feed [<!ENTITY a "b">]><feed>&a;</feed>')),
+        ("arxiv", Response(200, {}, b"<feed><entry></feed>")),
         ("arxiv", Response(503, {"retry-after": "Fri, 01 Jan 2100 00:00:00 GMT"}, b"")),
         ("crossref", Response(200, {"content-type": "application/json"}, b"{}")),
         ("crossref", Response(429, {"retry-after": "600"}, b'{"message": "slow down"}')),
