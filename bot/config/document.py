@@ -2,6 +2,7 @@
 
 import errno
 import re
+import sys
 from collections.abc import Iterable, Iterator
 from copy import replace
 from dataclasses import dataclass
@@ -10,7 +11,9 @@ from pathlib import Path
 from typing import Any
 
 import yaml
+from yaml.constructor import SafeConstructor
 from yaml.reader import ReaderError
+from yaml.scanner import ScannerError
 
 from bot.basics.errors import Misconfigured
 from bot.config.plain_text import NotTextError, decode_text, strip_quotes
@@ -31,6 +34,7 @@ _COMMENT_IN_BRACKETS = compile_lazily(
 )
 """Matches an unintended comment between brackets: a number such as ``#3``, or a name that hides the closing bracket."""
 _DOUBLE_QUOTED = compile_lazily(r'"((?:[^"\\]|\\.)*+)', re.DOTALL)
+_ESCAPE_BEYOND_UNICODE = compile_lazily(r"\\U(?!000|0010)[0-9A-Fa-f]{8}")
 UNINTENDED_COMMENT_ADVICE = "in YAML # begins a comment here, so {} is not read: quote the whole name or text"
 
 
@@ -126,54 +130,70 @@ class ConfigMistakes(Misconfigured):
         super().__init__("\n".join(map(str, self.found)))
 
 
-class _StrictLoader(yaml.SafeLoader):
-    """The loader for all YAML that people write. It reads every scalar except null as a string.
+def _check_quotes_and_aliases(text: str, *, forbid_aliases: bool, is_prose: bool) -> None:
+    """Raise ConfigMistake for a wrong backslash between double quotes, or an alias that may not be expanded."""
+    aliases = _AliasCounter(forbid_aliases=forbid_aliases)
+    position = 0
+    try:
+        for event in yaml.parse(text, yaml.SafeLoader):
+            position = event.end_mark.index
+            if isinstance(event, yaml.ScalarEvent) and event.style == '"':
+                _refuse_windows_path(text, text.index('"', event.start_mark.index), is_prose=is_prose)
+            if isinstance(event, yaml.AliasEvent) and not aliases.is_defined(event.anchor):
+                return  # It is probably a pattern such as *-old, which composing reports.
+            aliases.count_event(event)
+    except ScannerError as error:
+        # A path such as "C:\Users" has an unknown escape, and one such as "C:\temp\" has no end.
+        if error.context_mark and error.problem_mark:
+            _refuse_windows_path(text, error.context_mark.index, is_prose=is_prose)
+            if "escape" in str(error.problem):
+                raise _build_line_mistake(error.problem_mark.line + 1, backslashes.BACKSLASH_ADVICE) from None
+        raise
+    except ValueError, OverflowError:  # chr() raises these for an escape beyond Unicode.
+        escape = _ESCAPE_BEYOND_UNICODE.search(text, position)
+        line = _find_line(text, escape.start() if escape else position)
+        raise _build_line_mistake(line, _INVALID_ESCAPE_ADVICE) from None
 
-    With ``forbid_aliases``, it refuses aliases.
-    """
 
-    def __init__(self, text: str, *, forbid_aliases: bool, is_prose: bool) -> None:
-        super().__init__(text)
-        self._text = text
-        self._is_prose = is_prose
+def _refuse_windows_path(text: str, start: int, *, is_prose: bool) -> None:
+    """Raise ConfigMistake if a Windows path in double quotes, which YAML would garble, begins at ``start``."""
+    quoted_match = _DOUBLE_QUOTED.match(text, start)
+    if quoted_match and backslashes.has_windows_path(quoted_match[1], is_prose=is_prose):
+        raise _build_line_mistake(_find_line(text, start), backslashes.BACKSLASH_ADVICE)
+
+
+def _find_line(text: str, offset: int) -> int:
+    return len(_LINE_BREAK.findall(text, 0, offset)) + 1
+
+
+class _AliasCounter:
+    """Follows the events of a document, and counts the characters that its aliases expand to."""
+
+    def __init__(self, *, forbid_aliases: bool) -> None:
         self._forbid_aliases = forbid_aliases
         self._expanded_chars = 0
+        self._open_parts: list[tuple[str | None, int]] = []
+        """The anchor of each part that has not ended yet, and where it starts in the expanded text."""
         self._length_by_anchor: dict[str, int] = {}
         """The length of each part that has an anchor, with the aliases in it expanded."""
 
-    def scan_flow_scalar(self, style: str) -> Any:
-        """Scan a quoted scalar, but refuse a Windows path in double quotes, which YAML would garble or fail to read."""
-        if style != '"':
-            return super().scan_flow_scalar(style)
-        line = self.line + 1
-        quoted_match = _DOUBLE_QUOTED.match(self._text, self.index)
-        if quoted_match and backslashes.has_windows_path(quoted_match[1], is_prose=self._is_prose):
-            raise _build_line_mistake(line, backslashes.BACKSLASH_ADVICE)
-        try:
-            return super().scan_flow_scalar(style)
-        except yaml.MarkedYAMLError as error:
-            if "escape" in str(error.problem):
-                raise _build_line_mistake(self.line + 1, backslashes.BACKSLASH_ADVICE) from None
-            raise
+    def is_defined(self, anchor: str | None) -> bool:
+        return anchor in self._length_by_anchor or any(anchor == name for name, _ in self._open_parts)
 
-    def compose_node(self, parent: yaml.Node | None, index: yaml.Node | int | None) -> yaml.Node:
-        """Compose the next node, and keep count of the characters that aliases expand to."""
-        event = self.peek_event()  # type: ignore[no-untyped-call]
-        expanded_before = self._expanded_chars
-        anchor = event.anchor
-        line = event.start_mark.line + 1
-        node = super().compose_node(parent, index)
+    def count_event(self, event: Any) -> None:
+        """Raises ConfigMistake for an alias that is forbidden, recursive or exceeds the limit."""
         if isinstance(event, yaml.AliasEvent):
-            self._count_alias(anchor, line)
-        elif anchor is not None:
-            source_length = node.end_mark.index - node.start_mark.index
-            self._length_by_anchor[anchor] = source_length + self._expanded_chars - expanded_before
-        return node
+            self._count_alias(str(event.anchor), event.start_mark.line + 1)
+        if isinstance(event, yaml.ScalarEvent | yaml.CollectionStartEvent):
+            self._open_parts.append((event.anchor, event.start_mark.index + self._expanded_chars))
+        if isinstance(event, yaml.ScalarEvent | yaml.CollectionEndEvent):
+            anchor, start = self._open_parts.pop()
+            if anchor is not None:
+                self._length_by_anchor[anchor] = event.end_mark.index + self._expanded_chars - start
+        if len(self._open_parts) > sys.getrecursionlimit():
+            raise RecursionError  # Composing would raise it too, and parsing a million brackets first takes minutes.
 
     def _count_alias(self, anchor: str, line: int) -> None:
-        """Add an alias's expansion to the total. Raises ConfigMistake if it is forbidden, recursive or
-        exceeds the limit.
-        """
         if self._forbid_aliases:
             raise _build_line_mistake(line, f"*{anchor} refers to another part of the file: write that part out")
         if anchor not in self._length_by_anchor:
@@ -183,42 +203,48 @@ class _StrictLoader(yaml.SafeLoader):
             problem = f"with *{anchor}, aliases repeat more than {MAX_ALIAS_EXPANSION_CHARS:,} characters"
             raise _build_line_mistake(line, f"{problem}: use fewer, and do not nest them")
 
-    def compose_scalar_node(self, anchor: str | None) -> yaml.ScalarNode:
-        r"""Compose a scalar, and join surrogate pairs that are escaped as in JSON, such as ``"\ud83d\ude00"``."""
-        node = super().compose_scalar_node(anchor)
+
+def _check_node(node: yaml.Node) -> None:
+    """Join the surrogate pairs in ``node`` and below. Raises ConfigMistake for half a pair, or a wrong key."""
+    if isinstance(node, yaml.ScalarNode):
         try:
+            # JSON escapes an emoji as two halves, such as "\ud83d\ude00".
             node.value = node.value.encode("utf-16", "surrogatepass").decode("utf-16")
         except UnicodeDecodeError:
             raise _build_line_mistake(node.start_mark.line + 1, _INVALID_ESCAPE_ADVICE) from None
-        return node
+    elif isinstance(node, yaml.SequenceNode):
+        for element in node.value:
+            _check_node(element)
+    else:
+        for key, value in node.value:
+            _check_node(key)
+            _check_node(value)
+        _check_keys(node)
 
-    def construct_mapping(self, node: yaml.MappingNode, deep: bool = False) -> dict[Any, Any]:
-        """Build a mapping, but refuse duplicate keys, of which YAML would silently take the last."""
-        seen_keys = set()
-        # With a tag, as in `!!map [x]`, the node may be of another kind.
-        pairs = node.value if isinstance(node, yaml.MappingNode) else ()
-        for key, _ in pairs:
-            line = key.start_mark.line + 1
-            if not isinstance(key, yaml.ScalarNode):
-                raise _build_line_mistake(line, "a list or a mapping is no key: write a name")
-            name = strip_quotes(key.value)
-            if name in seen_keys:
-                raise _build_line_mistake(line, f"{name} is given twice: keep one", "twice", name)
-            seen_keys.add(name)
-        return super().construct_mapping(node, deep=deep)
+
+def _check_keys(mapping: yaml.Node) -> None:
+    """Raise ConfigMistake for a key that is no name, or a duplicate, of which YAML would silently take the last."""
+    seen_keys = set()
+    for key, _ in mapping.value:
+        line = key.start_mark.line + 1
+        if not isinstance(key, yaml.ScalarNode):
+            raise _build_line_mistake(line, "a list or a mapping is no key: write a name")
+        name = strip_quotes(key.value)
+        if name in seen_keys:
+            raise _build_line_mistake(line, f"{name} is given twice: keep one", "twice", name)
+        seen_keys.add(name)
 
 
 def _build_line_mistake(line: int, problem: str, cause: str = "", subject: str = "") -> ConfigMistake:
     return ConfigMistake(f"line {line}: {problem}", line, problem, cause, subject)
 
 
-def _construct_as_string(loader: _StrictLoader, node: yaml.ScalarNode) -> str:
-    """Return a scalar as it was written, since YAML takes names such as 007, no or 2026-11-29 for other types."""
-    return str(loader.construct_scalar(node))
+class _TextConstructor(SafeConstructor):
+    """Reads each scalar but null as a string, since YAML takes names such as 007, no or 2026-11-29 for other types."""
 
 
 for _tag in ("bool", "int", "float", "timestamp"):
-    _StrictLoader.add_constructor(f"tag:yaml.org,2002:{_tag}", _construct_as_string)
+    _TextConstructor.add_constructor(f"tag:yaml.org,2002:{_tag}", SafeConstructor.construct_scalar)
 
 
 @dataclass(frozen=True, slots=True)
@@ -373,9 +399,13 @@ def parse_document(text: str, source: str, *, forbid_aliases: bool = False, is_p
     Set ``is_prose`` if its values are texts with escaped line breaks, rather than names and commands.
     """
     try:
-        loader = _StrictLoader(text, forbid_aliases=forbid_aliases, is_prose=is_prose)
-        node = _compose_root_node(loader)
-        return Entry(loader.construct_document(node) if node else None, source, node=node)
+        if "\\" in text or "*" in text:  # the check parses the text a second time
+            _check_quotes_and_aliases(text, forbid_aliases=forbid_aliases, is_prose=is_prose)
+        node = yaml.compose(text, yaml.SafeLoader)
+        if node is None:
+            return Entry(None, source)
+        _check_node(node)
+        return Entry(_TextConstructor().construct_document(node), source, node=node)
     except ConfigMistake as error:
         raise ConfigMistake(f"{source}, {error}", error.line, error.words, error.cause, error.subject) from None
     except yaml.YAMLError as error:
@@ -384,10 +414,3 @@ def parse_document(text: str, source: str, *, forbid_aliases: bool = False, is_p
     except RecursionError:
         problem = "is nested too deeply: check brackets and spaces"
         raise ConfigMistake(f"{source} {problem}", 1, f"the file {problem}") from None
-
-
-def _compose_root_node(loader: _StrictLoader) -> yaml.Node | None:
-    try:
-        return loader.get_single_node()
-    except ValueError, OverflowError:  # chr() raises these for an escape beyond Unicode.
-        raise _build_line_mistake(loader.line + 1, _INVALID_ESCAPE_ADVICE) from None

@@ -91,6 +91,8 @@ def test_check_level_can_be_set_globally_or_per_repository(
         ("repositories: {o/r: [a/b]}", "'a/b' is not read in commands and plain texts"),
         (f"repositories: {{o/r: [{'x' * 5_000}]}}", "at most 100"),
         ("[" * 9_000, "nested too deep"),
+        ("- " * 2_000 + "a*", "nested too deep"),
+        ('owners:\n  - "a\n    \\U00110000"', "line 3: an escape such as"),
         ("owners: [", "is not valid YAML"),
         ("blocked_label: no", "blocked_label: no may mean no label, or one of this name"),
         ("blocked_label: false", "remove the line, or quote the name"),
