@@ -1,5 +1,6 @@
 """Tests of ecos behind a corporate proxy and a private certificate authority, with real connections."""
 
+import asyncio
 import os
 import re
 import socket
@@ -304,3 +305,20 @@ def test_only_allowlisted_modules_create_their_own_httpx_clients():
         "lab/sandbox/shell.py",
         "runner/gateway/watch.py",  # It takes the agent's proxy, which may differ from that of ecos.
     }
+
+
+async def test_socket_to_a_socks_proxy_is_closed_after_a_failed_handshake(environment):
+    is_closed = asyncio.Event()
+
+    async def refuse(reader, writer):
+        writer.write(b"\x05\xff")
+        await reader.read()
+        is_closed.set()
+        writer.close()
+
+    async with await asyncio.start_server(refuse, "127.0.0.1", 0) as proxy:
+        environment["ALL_PROXY"] = f"socks5://127.0.0.1:{proxy.sockets[0].getsockname()[1]}"
+        async with create_client(API) as client:
+            with pytest.raises(ConnectionBlocked):
+                await client.get(API)
+            await is_closed.wait()
