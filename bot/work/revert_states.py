@@ -1,6 +1,6 @@
 """Says which reverts have taken merged work back, or are doing that. Every view asks here. Pure."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from enum import StrEnum
 
 from bot.basics.record import Record
@@ -126,6 +126,34 @@ def find_revert_plan(revert: IssueId, work: WorkModel) -> IssueId:
     """Return the plan of ``revert``, or ``revert`` itself if it has none that the readers may see."""
     batch = BATCH_ISSUES.of(work.state).get(revert) if revert in REVERT_ISSUES.of(work.state) else None
     return batch.plan if batch and work.sees(batch.plan.repo) and batch.plan in work.state.items else revert
+
+
+def list_restored_issues(undone: Collection[IssueId], state: State) -> list[IssueId]:
+    """List the dropped issues whose work is all back, since the reverts among ``undone`` are taken back."""
+    batches = BATCH_ISSUES.of(state)
+    plans = {batches[revert].plan for revert in undone if revert in batches}
+    # A plan has work in several repositories, whose reverts are taken back one by one.
+    others = (revert for revert in _list_reverts_of_same_issues(undone, state) if revert not in undone)
+    in_effect = [revert for revert in others if revert in batches and batches[revert].plan in plans]
+    restored = _find_issues_of_reverts(undone, state) - _find_issues_of_reverts(in_effect, state)
+    return sorted(issue for issue in restored if is_reverted(issue, state))
+
+
+def list_items_read_to_restore(undone: Collection[IssueId], state: State) -> list[IssueId]:
+    """List the items on which the answer of :func:`list_restored_issues` depends."""
+    return [*undone, *sorted(_find_issues_of_reverts(undone, state)), *_list_reverts_of_same_issues(undone, state)]
+
+
+def _find_issues_of_reverts(reverts: Collection[IssueId], state: State) -> set[IssueId]:
+    tasks = filter(None, (find_revert_task(revert, state) for revert in reverts))
+    return {issue for task in tasks for issue in task.issues}
+
+
+def _list_reverts_of_same_issues(reverts: Collection[IssueId], state: State) -> list[IssueId]:
+    """List the merged reverts that drop an issue which one of ``reverts`` drops."""
+    issues = _find_issues_of_reverts(reverts, state)
+    rows = REVERT_ISSUES.of(state).items()
+    return sorted(revert for revert, row in rows if row.is_merged and not issues.isdisjoint(row.task.issues))
 
 
 def _find_revert_by_person(pull: IssueId, state: State) -> PullRevert | None:

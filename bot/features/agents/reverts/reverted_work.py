@@ -5,7 +5,7 @@ from collections.abc import Collection, Iterable, Sequence
 from bot.basics.vocabulary import IssueId, ItemKind, ItemState, RepoId
 from bot.features.agents.reverts.facts import RevertList, StayingPull, StayReason
 from bot.state.feature_tables.drops import is_reverted
-from bot.state.feature_tables.reverts import REVERT_ISSUES, find_revert_task
+from bot.state.feature_tables.reverts import REVERT_ISSUES
 from bot.state.feature_tables.uses import list_uses
 from bot.state.model import State
 from bot.work.endings import is_dropped, is_open
@@ -48,12 +48,6 @@ def list_restoring_plans(listed: RevertList, work: WorkModel) -> list[IssueId]:
 def _list_reverts_of_refused_work(listed: RevertList, work: WorkModel) -> list[PullRevert]:
     pulls = (row.pull for row in listed.staying if listed.refusal and work.sees(row.pull.repo))
     return [found for pull in pulls if (found := find_pull_revert(pull, work.state))]
-
-
-def list_issues_to_restore(listed: RevertList, state: State) -> list[IssueId]:
-    """List the reverted issues whose work comes back, since ``listed`` takes back their revert."""
-    tasks = filter(None, (find_revert_task(issue, state) for issue in listed.list_issues()))
-    return sorted({issue for task in tasks for issue in task.issues if is_reverted(issue, state)})
 
 
 def list_issues_of_pulls(pulls: Iterable[IssueId], item: IssueId, work: WorkModel) -> list[IssueId]:

@@ -32,13 +32,13 @@ from bot.record.inbound import Inbound
 from bot.record.link import Provenance
 from bot.record.reverts import REVERT_PROFILE
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.batches import BATCH_ISSUES
-from bot.state.feature_tables.drops import DropStage, IssueDrop, is_reverted
+from bot.state.feature_tables.drops import DropStage, IssueDrop
 from bot.state.feature_tables.joint_runs import TogetherChosen
 from bot.state.feature_tables.reverts import REVERT_ISSUES, find_revert_task
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
+from bot.work.revert_states import list_items_read_to_restore, list_restored_issues
 
 
 def decide_reverts(inbound: Inbound, situation: Situation) -> Decision:
@@ -130,7 +130,7 @@ def _decide_reversal(news: RevertReversalSeen, situation: Situation) -> Decision
 def _restore_issues(undone: Collection[IssueId], by: IssueId, situation: Situation) -> Decision:
     """Decide that the issues which the reverts among ``undone`` have dropped count as done again."""
     decision = EMPTY_DECISION
-    for issue in _list_restored_issues(undone, situation.known):
+    for issue in list_restored_issues(undone, situation.known):
         decision += Decision((DropChanged(issue, None),))
         decision += decide_reply(issue, WorkReverted(by, is_back=True), situation)
     return decision
@@ -148,40 +148,13 @@ def _list_restored_pulls(news: RevertMergeSeen, state: State) -> list[IssueId]:
     return [pull for issue in (task.issues if task else ()) for pull in _list_pulls_of_revert(issue, state)]
 
 
-def _list_restored_issues(undone: Collection[IssueId], state: State) -> list[IssueId]:
-    """List the dropped issues whose work is all back, since the reverts among ``undone`` are taken back."""
-    batches = BATCH_ISSUES.of(state)
-    plans = {batches[revert].plan for revert in undone if revert in batches}
-    # A plan has work in several repositories, whose reverts are taken back one by one.
-    others = (revert for revert in _list_reverts_of_same_issues(undone, state) if revert not in undone)
-    in_effect = [revert for revert in others if revert in batches and batches[revert].plan in plans]
-    restored = _find_issues_of_reverts(undone, state) - _find_issues_of_reverts(in_effect, state)
-    return sorted(issue for issue in restored if is_reverted(issue, state))
-
-
-def _find_issues_of_reverts(reverts: Collection[IssueId], state: State) -> set[IssueId]:
-    tasks = filter(None, (find_revert_task(revert, state) for revert in reverts))
-    return {issue for task in tasks for issue in task.issues}
-
-
-def _list_reverts_of_same_issues(reverts: Collection[IssueId], state: State) -> list[IssueId]:
-    """List the merged reverts that drop an issue which one of ``reverts`` drops."""
-    issues = _find_issues_of_reverts(reverts, state)
-    rows = REVERT_ISSUES.of(state).items()
-    return sorted(revert for revert, row in rows if row.is_merged and not issues.isdisjoint(row.task.issues))
-
-
-def _list_items_read_to_restore(undone: Collection[IssueId], state: State) -> list[IssueId]:
-    return [*undone, *sorted(_find_issues_of_reverts(undone, state)), *_list_reverts_of_same_issues(undone, state)]
-
-
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, RevertMergeSeen):
         pulls = (*_list_pulls_of_revert(inbound.item, state), *_list_restored_pulls(inbound, state))
-        yield from map(make_item_key, (*pulls, *_list_items_read_to_restore(inbound.undone, state)))
+        yield from map(make_item_key, (*pulls, *list_items_read_to_restore(inbound.undone, state)))
     if isinstance(inbound, RevertReversalSeen):
         yield from map(make_item_key, _list_pulls_of_revert(inbound.item, state))
-        yield from map(make_item_key, _list_items_read_to_restore([inbound.item], state))
+        yield from map(make_item_key, list_items_read_to_restore([inbound.item], state))
     if isinstance(inbound, RevertAdvanced) and (revert := REVERT_PLANS.of(state).get(inbound.item)) and revert.master:
         yield make_item_key(revert.master)
 

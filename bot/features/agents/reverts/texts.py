@@ -6,7 +6,6 @@ from itertools import groupby
 from bot.basics.vocabulary import IssueId, Language
 from bot.features.agents.reverts.facts import RepositoryRevert, RevertList
 from bot.features.agents.reverts.reverted_work import (
-    list_issues_to_restore,
     list_items_to_reopen,
     list_plans_to_revert_again,
     list_restoring_plans,
@@ -17,7 +16,7 @@ from bot.record.message import Message
 from bot.state.feature_tables.pull_tests import get_pull_tests
 from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown, MessageTemplates
-from bot.work.revert_states import find_revert_plan
+from bot.work.revert_states import find_revert_plan, list_restored_issues
 
 TEXTS = MessageTemplates(__file__)
 MAX_NAMED_TAGS = 10
@@ -77,7 +76,7 @@ def describe_effects(listed: RevertList, audience: Audience, language: Language)
         yield say.opens_pulls(count=len(listed.parts), has_moved_pins=_has_moved_pins(listed, audience))
     if names := _name_items(listed.list_issues(), audience):
         yield say.drops_issues(names=names)
-    if names := _name_items(list_issues_to_restore(listed, audience.state), audience):
+    if names := _name_items(list_restored_issues(listed.list_issues(), audience.state), audience):
         yield say.restores_issues(names=names)
     yield from _describe_what_stays(listed, audience, language)
     if plans := _name_items(list_restoring_plans(listed, audience.work), audience):

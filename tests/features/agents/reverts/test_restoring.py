@@ -53,6 +53,24 @@ def test_plan_that_its_revert_closed_as_not_planned_is_done_once_all_its_work_is
     assert is_dropped(plan, harness.state)
 
 
+def test_restore_in_one_repository_promises_only_the_issues_that_its_merge_makes_done():
+    harness = RevertHarness()
+    _, reverts = harness.request_revert(harness.plan)
+    for revert in reverts:
+        harness.merge_revert(revert)
+
+    for revert in reverts:
+        dropped = [
+            item for item in (harness.plan, *harness.issues) if is_dropped(harness.get_item_id(item), harness.state)
+        ]
+        promise = re.search(r"count as done again: .*", harness.tell("/ecos revert", revert))[0]
+        harness.revert_and_merge(revert)
+
+        restored = [item for item in dropped if is_done(harness.get_item_id(item), harness.state)]
+        assert [item for item in dropped if item in promise] == restored
+        assert (harness.plan in restored) == (revert == reverts[-1])
+
+
 def test_issue_that_was_reopened_stays_open_when_its_work_comes_back():
     harness = RevertHarness()
     issue = harness.issues[2]
