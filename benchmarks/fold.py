@@ -110,7 +110,7 @@ def _facts(events: int, branch: State) -> Measures:
         found = [history.fact(nth) for nth in range(first, min(first + CHUNK, events))]
         start = time.process_time()
         for nth, fact in enumerate(found, first + 1):
-            facts.apply_fact(branch, fact, Index(nth), history.START)
+            facts.apply_fact(fact, branch, Index(nth), history.START)
         spent += time.process_time() - start
     return {"events_per_s": events / spent, "seconds": spent}
 

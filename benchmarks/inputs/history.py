@@ -26,7 +26,8 @@ from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
 from bot.record.action import RefreshItemAspect, make_action_id
 from bot.record.fact import CommandsHandled, Fact, ItemObserved, LinkEvidenceStated
 from bot.record.inbound import Actor, CommentSnapshot, CommentWritten, ItemSnapshot, RepositorySnapshot, Source
-from bot.record.link import Evidence, Link, LinkAddedByCommand, Origin, Provenance
+from bot.record.link import Evidence, Link, Origin, Provenance
+from bot.record.link_facts import LinkAddedByCommand
 from bot.record.observed import AppIdentitySeen, DecisionObservations, PermissionSeen
 from bot.record.payload import Attempting, Decided, Done, Payload, Received
 from bot.record.text import Span

@@ -14,7 +14,8 @@ from benchmarks.inputs.sandbox import REPO, Town
 from bot.basics.vocabulary import Instant, IssueId, ItemKind, ItemState, Permission, Relation, RepoId, UserId
 from bot.log.salts import generate_salt
 from bot.record.fact import Fact, ItemObserved
-from bot.record.link import Link, LinkAddedByCommand, Origin, Provenance
+from bot.record.link import Link, Origin, Provenance
+from bot.record.link_facts import LinkAddedByCommand
 from bot.record.snapshots import Actor, ItemSnapshot
 from bot.record.text import Place, make_salted_text
 from bot.system.clock import wall_clock

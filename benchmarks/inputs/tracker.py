@@ -19,7 +19,8 @@ from bot.basics.vocabulary import (
 )
 from bot.orchestrator.say.audience import Audience
 from bot.record.fact import Fact, InstallationObserved, ItemObserved, RepositoryObserved
-from bot.record.link import Link, LinkAddedByCommand, Origin, Provenance
+from bot.record.link import Link, Origin, Provenance
+from bot.record.link_facts import LinkAddedByCommand
 from bot.record.snapshots import Actor, ItemSnapshot, RepositorySnapshot
 from bot.state.feature_tables.plans import TRACKED_MASTERS
 from bot.state.fold.facts import apply_fact
@@ -89,4 +90,4 @@ class Tracker:
     def _apply(self, fact: Fact) -> None:
         self.state = self.state.create_branch()
         self.state.applied_index = Index(self.state.applied_index + 1)
-        apply_fact(self.state, fact, self.state.applied_index, Instant(0))
+        apply_fact(fact, self.state, self.state.applied_index, Instant(0))

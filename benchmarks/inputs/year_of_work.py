@@ -32,7 +32,8 @@ from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record import codec
 from bot.record.fact import Fact, InstallationObserved, ItemObserved, RepositoryObserved
 from bot.record.inbound import ItemRefreshSweepDue
-from bot.record.link import Link, LinkAddedByCommand, Origin, Provenance
+from bot.record.link import Link, Origin, Provenance
+from bot.record.link_facts import LinkAddedByCommand
 from bot.record.observed import AppIdentitySeen, DecisionObservations
 from bot.record.payload import Decided, Received
 from bot.record.snapshots import Actor, ItemSnapshot, RepositorySnapshot

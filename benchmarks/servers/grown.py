@@ -57,7 +57,8 @@ from bot.record.fact import (
     RepositoryObserved,
 )
 from bot.record.inbound import Actor, CommentSnapshot, CommentWritten, ItemSnapshot, RepositorySnapshot, Source
-from bot.record.link import Evidence, Link, LinkAddedByCommand, Origin, Provenance
+from bot.record.link import Evidence, Link, Origin, Provenance
+from bot.record.link_facts import LinkAddedByCommand
 from bot.record.observed import AppIdentitySeen
 from bot.record.payload import Received
 from bot.record.policy import Policy
@@ -109,12 +110,12 @@ def lived(events: int) -> State:
     state = State().to_transient()
     state.policy = Policy(("gerivdb",), masters=(IssueRef(RepoName("gerivdb", "R1"), 1),))
     state.app = APP
-    facts.apply_fact(state, InstallationObserved(HERE, OWNER, "gerivdb"), Index(1), START)
+    facts.apply_fact(InstallationObserved(HERE, OWNER, "gerivdb"), state, Index(1), START)
     for number in range(1, REPOSITORIES + 1):
-        facts.apply_fact(state, RepositoryObserved(repository(number), HERE), Index(1), START)
-        facts.apply_fact(state, RepositoryImportCompleted(RepoId(number), Index(1)), Index(1), START)
+        facts.apply_fact(RepositoryObserved(repository(number), HERE), state, Index(1), START)
+        facts.apply_fact(RepositoryImportCompleted(RepoId(number), Index(1)), state, Index(1), START)
     for nth in range(events):
-        facts.apply_fact(state, event(nth), Index(nth + 2), START)
+        facts.apply_fact(event(nth), state, Index(nth + 2), START)
     state.applied_index = Index(events + 2)
     return state.to_persistent()
 
@@ -202,17 +203,17 @@ async def webhooks(events: int) -> Measures:
 
 async def rolled_up(children: int) -> Measures:
     state, plan = State().to_transient(), IssueId(RepoId(1), 1)
-    facts.apply_fact(state, RepositoryObserved(repository(1), HERE), Index(1), START)
-    facts.apply_fact(state, ItemObserved(item(0, plan)), Index(1), START)
+    facts.apply_fact(RepositoryObserved(repository(1), HERE), state, Index(1), START)
+    facts.apply_fact(ItemObserved(item(0, plan)), state, Index(1), START)
     for number in range(2, children + 2):
         child = IssueId(RepoId(1), number)
         closed = ItemState.CLOSED if number % 3 == 0 else ItemState.OPEN
-        facts.apply_fact(state, ItemObserved(item(number, child, closed)), Index(1), START)
+        facts.apply_fact(ItemObserved(item(number, child, closed)), state, Index(1), START)
         link = Link(child, Relation.PART_OF, plan)
-        facts.apply_fact(state, LinkAddedByCommand(link, None, BY_ANNA, START), Index(1), START)
+        facts.apply_fact(LinkAddedByCommand(link, None, BY_ANNA, START), state, Index(1), START)
         if number % 5 == 0:
             waits = Link(child, Relation.DEPENDS_ON, IssueId(RepoId(1), number - 1))
-            facts.apply_fact(state, LinkAddedByCommand(waits, None, BY_ANNA, START), Index(1), START)
+            facts.apply_fact(LinkAddedByCommand(waits, None, BY_ANNA, START), state, Index(1), START)
     words = {TextId("title"): "A title of about forty code points, no more"}
     state, spent = state.to_persistent(), []
     for _ in range(5):

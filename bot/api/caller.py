@@ -7,12 +7,12 @@ from bot.api.arguments import ItemRow
 from bot.api.attributed_text import AttributedText, TextTrustChecker
 from bot.basics.errors import UserMistake
 from bot.basics.persistent_map import Map
-from bot.basics.vocabulary import OPERATOR_LOGIN, IssueId, ItemKind, Permission, RepoId, TextId, UserId
+from bot.basics.vocabulary import OPERATOR, OPERATOR_LOGIN, IssueId, ItemKind, Permission, RepoId, TextId, UserId
 from bot.config.values import quote_for_error
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.events.formats import format_timestamp
 from bot.messaging.tokens import OPERATOR_GRANT
-from bot.orchestrator.inputs import command_answer, name_lookup
+from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.runtime.ports import Ports
 from bot.record.clients import ApiTokenGrant
 from bot.record.link import Origin, Provenance
@@ -182,7 +182,7 @@ class Caller(TextTrustChecker):
         An agent has its user's id and right, and a name that no person can have.
         """
         if self.grant == OPERATOR_GRANT:
-            return Provenance(command_answer.OPERATOR, OPERATOR_LOGIN, Permission.ADMIN)
+            return Provenance(OPERATOR, OPERATOR_LOGIN, Permission.ADMIN)
         agent, user = self.access.get_agent_and_user(self.grant)
         owner = user.login if user else agent.bot
         name = f"agent {agent.name}" + (f" for {owner}" if owner else "")

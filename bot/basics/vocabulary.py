@@ -149,6 +149,8 @@ class ItemState(StrEnum):
     MERGED = "merged"
 
 
+OPERATOR = UserId(0)
+"""The user id of the person at the terminal of ecos's own machine, who has every right and no GitHub account."""
 OPERATOR_LOGIN = "operator"
 """What stands in place of a login for the person who runs ecos, who acts without a GitHub account."""
 

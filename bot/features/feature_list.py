@@ -1,6 +1,9 @@
 """Lists all features. The core itself names none of them."""
 
+import re
 from functools import cache
+from importlib import import_module
+from pathlib import Path
 
 from bot.features.agents.approvals.feature import APPROVING
 from bot.features.agents.claims.comment_receipts import RECEIPTS
@@ -95,11 +98,31 @@ FEATURES: tuple[Feature, ...] = (
     REVERTING,
 )
 
+PACKAGES_WITH_KINDS = ("record", "state", "github", "orchestrator", "features")
+_DECLARATION = re.compile(rb"\n@(?:kind\(|\w+\.register\b)")
+
+
+def find_modules_with_kinds(package: str) -> list[str]:
+    """Return the modules below ``bot.<package>`` that declare a kind, or register a function for one.
+
+    Imports are lazy, so nothing else loads them before the log is read. Searching the sources takes about a fiftieth
+    of the time that importing all of them would.
+    """
+    root = Path(__file__).parents[2]
+    return sorted(
+        ".".join(file.relative_to(root).with_suffix("").parts)
+        for file in (root / "bot" / package).rglob("*.py")
+        if _DECLARATION.search(file.read_bytes())
+    )
+
 
 @cache
 def register_features() -> None:
-    """Fill the registries with the rows of all features. Further calls do nothing.
+    """Load all kinds, and fill the registries with the rows of all features. Further calls do nothing.
 
     A program must call this before it reads a log, a state or a command.
     """
+    for package in PACKAGES_WITH_KINDS:
+        for module in find_modules_with_kinds(package):
+            import_module(module)
     register_feature_rows(FEATURES)

@@ -12,22 +12,12 @@ from datetime import UTC, datetime
 from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId, InstallationId, Instant, IssueRef, ItemKind, RepoName
 from bot.github import reader
-from bot.github.objects import (
-    GHOST,
-    Comment,
-    FetchedItem,
-    GitHubShape,
-    Pull,
-    PullBranch,
-    parse_shape,
-    to_actor,
-    to_instant,
-)
+from bot.github.objects import Comment, FetchedItem, GitHubShape, Pull, PullBranch, parse_shape, to_actor, to_instant
 from bot.github.port import Call, Outcome
 from bot.github.reader import RestIssue, build_repository_path
 from bot.record.comment import CommentKind, make_comment_id
 from bot.record.inbound import Actor
-from bot.record.snapshots import Branches
+from bot.record.snapshots import GHOST, Branches
 
 _PAGE_SIZE_QUERY = (("per_page", "100"),)
 _OLDEST_FIRST = (("sort", "created"), ("direction", "asc"), *_PAGE_SIZE_QUERY)

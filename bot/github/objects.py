@@ -33,10 +33,6 @@ NOBODY = Actor(UserId(0), "")
 """The actor that stands for ``null`` in a webhook, which GitHub sends for a deleted account. It is also the
 sender of what ecos read by itself.
 """
-GHOST = Actor(UserId(10137), "ghost")
-"""The actor that stands for ``null`` in a REST answer. It is the account that GitHub shows in place of a
-deleted one.
-"""
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 replace_fields = msgspec.structs.replace

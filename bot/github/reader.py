@@ -25,7 +25,6 @@ from bot.basics.vocabulary import (
 )
 from bot.github.limits import is_rate_limited
 from bot.github.objects import (
-    GHOST,
     FetchedItem,
     GitHubAccount,
     GitHubInstallation,
@@ -44,6 +43,7 @@ from bot.github.sunset import API_VERSION_ENDED_MESSAGE, is_api_version_ended
 from bot.record.import_pages import RelationSummary
 from bot.record.inbound import Actor, RepositorySnapshot
 from bot.record.policy import RepositorySelection, is_selected
+from bot.record.snapshots import GHOST
 
 _PAGE_SIZE_QUERY = (("per_page", "100"),)
 _NEXT_PAGE_LINK = re.compile(r"<([^<>]*)>\s*;[^,]*\brel=\"?next\b")

@@ -8,12 +8,13 @@ from datetime import datetime
 
 from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId, InstallationId, Instant, RepoName
-from bot.github.objects import GHOST, GitHubAccount, ObjectWithId, to_actor, to_instant
+from bot.github.objects import GitHubAccount, ObjectWithId, to_actor, to_instant
 from bot.github.port import Call, Outcome
 from bot.github.reader import build_repository_path, parse_answer
 from bot.record.comment import CommentKind, split_comment_id
 from bot.record.inbound import Actor
 from bot.record.link import Origin
+from bot.record.snapshots import GHOST
 
 _IS_THUMBS_UP = {"+1": True, "-1": False}
 

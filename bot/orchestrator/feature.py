@@ -5,7 +5,7 @@ and ``bot/features/upkeep/mute/`` is a small one to read first.
 
 The fields use these words. An *inbound* is what arrives, such as a webhook or the call of a tool. A rule or a
 command's handler decides it, and returns *facts*, which folds apply to the state, and *actions*, which are writes on
-GitHub. A *message* is the content of a reply, before a renderer turns it into text.
+GitHub. A *message* is the content of a reply, before it is rendered as text.
 """
 
 from collections.abc import Callable, Iterable, Sequence
@@ -24,18 +24,16 @@ from bot.orchestrator.inputs.command_answer import CommandHandler
 from bot.orchestrator.inputs.decision_needs import DECISION_NEEDS, DecisionNeeds
 from bot.orchestrator.rules.command_table import COMMAND_HANDLERS, LINK_GUARDS, LinkGuard
 from bot.orchestrator.rules.ruleset import LAST_RULES, RULES, Rule
-from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.log_text import HISTORY_TRACERS, HistoryTracer, LogDescription
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.history_tracer import HISTORY_TRACERS, HistoryTracer
 from bot.orchestrator.say.proposal import ADOPTION_PREVIEWS, AdoptionPreview
-from bot.orchestrator.say.replies import MESSAGE_RENDERERS, WHY_EXPLAINERS
+from bot.orchestrator.say.replies import WHY_EXPLAINERS
 from bot.orchestrator.say.undoable_acts import UNDO_HANDLERS, UndoHandler
 from bot.orchestrator.sync.feature_worker import WORKERS, FeatureWorker
 from bot.orchestrator.sync.follow_up import FOLLOW_UPS, FollowUp
-from bot.orchestrator.why.descriptions import LOG_DESCRIPTIONS
 from bot.record.kind import ALL_KINDS, CLASS_BY_KIND
 from bot.state.events import EVENT_SOURCES, EventSource
 from bot.state.feature_tables.silence import SILENCE_TABLES
-from bot.state.fold.facts import FOLDS, FactFold
 from bot.state.fold.receipts import RECEIPT_HANDLERS, ReceiptHandler
 from bot.state.maintained_aspects import MAINTAINED_ASPECTS, MaintainedAspect
 from bot.state.model import FEATURE_TABLE_NAMES
@@ -51,10 +49,9 @@ class Extension[Row]:
 
 
 class Feature(Record):
-    """Everything that one feature adds to ecos.
+    """What one feature adds to ecos, apart from its kinds, which ``@kind`` declares.
 
-    All fields are optional. Each command needs a spec and a handler, each fact a fold and a log description, and
-    each message a renderer.
+    All fields are optional. Each command needs a spec and a handler.
     """
 
     commands: tuple[CommandSpec[Any], ...] = ()
@@ -63,18 +60,12 @@ class Feature(Record):
     """The handlers that carry out the feature's commands."""
     link_guards: tuple[LinkGuard, ...] = ()
     """The guards that say which links the commands of all features may not remove."""
-    folds: tuple[FactFold[Any], ...] = ()
-    """The functions that apply the feature's facts to the state."""
     tables: tuple[FeatureTable[Any, Any], ...] = ()
     """The tables that the feature adds to the state."""
     mute_tables: tuple[FeatureTable[IssueId, Instant], ...] = ()
     """The feature's tables that say until when a thread is muted."""
     adoption_tables: tuple[FeatureTable[InstallationId, Index], ...] = ()
     """The feature's tables that say in which installations ecos is adopted, and since which log entry."""
-    message_renderers: tuple[MessageRenderer[Any], ...] = ()
-    """The renderers that turn the feature's messages into the text of replies."""
-    log_descriptions: tuple[LogDescription[Any], ...] = ()
-    """How `ecos why` describes the feature's facts, its inbounds and the outcomes of its writes."""
     item_explainers: tuple[Callable[[IssueId, Audience], Iterable[str]], ...] = ()
     """The functions that return what `/ecos why` says about an item besides its links."""
     history_tracers: tuple[HistoryTracer, ...] = ()
@@ -116,12 +107,9 @@ def register_feature_rows(features: Sequence[Feature]) -> None:
     COMMANDS.set_feature_rows(row for feature in features for row in feature.commands)
     COMMAND_HANDLERS.set_feature_rows(row for feature in features for row in feature.command_handlers)
     LINK_GUARDS.set_feature_rows(row for feature in features for row in feature.link_guards)
-    FOLDS.set_feature_rows(row for feature in features for row in feature.folds)
     FEATURE_TABLES.set_feature_rows(row for feature in features for row in feature.tables)
     SILENCE_TABLES.set_feature_rows(row for feature in features for row in feature.mute_tables)
     ADOPTION_TABLES.set_feature_rows(row for feature in features for row in feature.adoption_tables)
-    MESSAGE_RENDERERS.set_feature_rows(row for feature in features for row in feature.message_renderers)
-    LOG_DESCRIPTIONS.set_feature_rows(row for feature in features for row in feature.log_descriptions)
     WHY_EXPLAINERS.set_feature_rows(row for feature in features for row in feature.item_explainers)
     HISTORY_TRACERS.set_feature_rows(row for feature in features for row in feature.history_tracers)
     ADOPTION_PREVIEWS.set_feature_rows(row for feature in features for row in feature.adoption_previews)

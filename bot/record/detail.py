@@ -1,10 +1,12 @@
 """Defines details: data that one feature adds to a log entry of the core. All other code passes them on unread."""
 
+from abc import abstractmethod
 from collections.abc import Iterator
 
 from bot.basics.record import Record
 from bot.basics.vocabulary import RepoId
 from bot.record.kind import kind
+from bot.record.log_text import LogFormatter
 
 
 class FeatureDetail(Record):
@@ -15,10 +17,11 @@ class FeatureDetail(Record):
 
 
 class WriteOutcomeDetail(FeatureDetail):
-    """The base class of details that say how a feature's write ended, which are stored in its ``Done`` entry.
+    """The base class of details that say how a feature's write ended, which are stored in its ``Done`` entry."""
 
-    Each subclass has a ``LogDescription`` for ``ecos why``.
-    """
+    @abstractmethod
+    def describe(self, log: LogFormatter) -> str:
+        """Return the sentence with which ``ecos why`` shows this outcome."""
 
 
 @kind("check-kept")
@@ -34,6 +37,9 @@ class CheckKept(WriteOutcomeDetail):
     """The check runs that this one replaced, on this commit and on earlier ones."""
     hidden: tuple[RepoId, ...] = ()
     """The repositories that are hidden from the readers and were already removed from the ``older`` check runs."""
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"check run {self.run} on {self.commit[:7]}"
 
 
 class Details:

@@ -8,6 +8,7 @@ from bot.basics.record import Record
 from bot.basics.vocabulary import DAY, DraftId, Duration, IssueId, TextId
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
+from bot.record.log_text import LogFormatter
 
 MAX_CHOSEN_REPOSITORIES = 200
 """The most repositories that one split can be for."""
@@ -193,3 +194,6 @@ class BibliographyPapersChecked(FeatureInbound):
     stamp: str = ""
     """The stamp that the issue had when it was read."""
     complete: bool = False
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"draft {self.draft} of {log.format_item(self.item)}: the check of references ended as {self.outcome}"

@@ -17,6 +17,7 @@ from bot.record.inbound import ItemSnapshot, RepositorySnapshot
 from bot.record.kind import Fact as Fact  # noqa: PLC0414 modules import it from here
 from bot.record.kind import kind
 from bot.record.link import Evidence, Origin, Provenance, StatedBlocker
+from bot.record.log_text import LogFormatter, format_provenance, format_timestamp
 from bot.record.message import Message
 
 DELETED_TEXT_TIME = FOREVER
@@ -34,10 +35,17 @@ class InstallationObserved(Fact):
     """Whether GitHub refuses to issue tokens for the installation, as of the time ``at``."""
     at: Instant = Instant(0)
 
+    def describe(self, log: LogFormatter) -> str:
+        suspension = ", and suspended" if self.suspended else ""
+        return f"installation {self.installation} belongs to {self.login}{suspension}"
+
 
 @kind("installation-removed")
 class InstallationRemoved(Fact):
     installation: InstallationId
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"installation {self.installation} is gone"
 
 
 class UnpromptedWritesToggled(Fact):
@@ -59,6 +67,11 @@ class RepositoryObserved(Fact):
     former: RepoName | None = None
     """Another name that redirects to the repository on GitHub, if one is known."""
 
+    def describe(self, log: LogFormatter) -> str:
+        repository = self.repository
+        reach = "installed" if self.installation else "not installed"
+        return f"{repository.name} is {repository.visibility.value}, ecos is {reach} there"
+
 
 @kind("repository-removed")
 class RepositoryRemoved(Fact):
@@ -68,6 +81,9 @@ class RepositoryRemoved(Fact):
     returns: bool = False
     """Whether the repository is only unreachable and may return. Then data that cannot be read again is kept."""
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"{log.format_repository(self.repo)} is {'out of reach' if self.returns else 'gone'}"
+
 
 @kind("reach-changed")
 class RepositoryAccessChanged(Fact):
@@ -76,6 +92,9 @@ class RepositoryAccessChanged(Fact):
     repo: RepoId
     reached: bool
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"the token {'reaches' if self.reached else 'does not reach'} {log.format_repository(self.repo)} now"
+
 
 @kind("imported")
 class RepositoryImportCompleted(Fact):
@@ -83,6 +102,9 @@ class RepositoryImportCompleted(Fact):
 
     repo: RepoId
     since: Index
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{log.format_repository(self.repo)} is imported"
 
 
 @kind("item-observed")
@@ -93,6 +115,9 @@ class ItemObserved(Fact):
     since: Instant | None = None
     """When the item got its state, if GitHub said so. The default is the time of its last update."""
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"{log.format_item(self.item.id)} {log.quote_text(self.item.title)} is {self.item.state.value}"
+
 
 @kind("idle-observed")
 class BotOnlyActivityObserved(Fact):
@@ -102,6 +127,9 @@ class BotOnlyActivityObserved(Fact):
     since: Instant
     until: Instant
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"a bot's update of {log.format_item(self.item)} is no progress"
+
 
 @kind("head-observed")
 class PullHeadObserved(Fact):
@@ -110,6 +138,9 @@ class PullHeadObserved(Fact):
     item: IssueId
     commit: str
     at: Instant = Instant(0)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the newest commit of {log.format_item(self.item)} is {self.commit[:7]}"
 
 
 @kind("body-seen")
@@ -133,6 +164,12 @@ class ItemBodyTextSeen(Fact):
         """Whether ecos has edited lines of ``replaced`` for a person. The result counts as that person's text."""
         return not self.ours and self.replaced is not None
 
+    def describe(self, log: LogFormatter) -> str:
+        if self.is_line_edit:
+            return f"ecos edited lines in the body of {log.format_item(self.item)}"
+        writer = "ecos" if self.ours else "a person"
+        return f"{writer} wrote the body of {log.format_item(self.item)}, {format_timestamp(self.at)}"
+
 
 @kind("item-removed")
 class ItemRemoved(Fact):
@@ -149,6 +186,10 @@ class ItemRemoved(Fact):
     """Whether the item's links move to ``moved_to``. Otherwise they are removed."""
     carried: bool = False
     """Whether the item's claim and similar data move to ``moved_to`` too."""
+
+    def describe(self, log: LogFormatter) -> str:
+        destination = f" to {log.format_item(self.moved_to)}" if self.moved_to else ""
+        return f"{log.format_item(self.item)} is gone{destination}"
 
 
 @kind("evidence-stated")
@@ -173,6 +214,16 @@ class LinkEvidenceStated(Fact):
     """Whether the text says that its item depends on something, whether or not that was found."""
     blockers: tuple[StatedBlocker, ...] = ()
     """The text's references to what its item waits for. Entries of rules before version 9 have none."""
+
+    def describe(self, log: LogFormatter) -> str:
+        place = log.format_origin(self.origin)
+        if not self.evidence:
+            return f"{place} no longer states a link"
+        time_suffix = "" if self.at == DELETED_TEXT_TIME else f", {format_timestamp(self.at)}"
+        proofs = "; ".join(
+            f"{log.format_link(evidence.link)}, with {log.quote_span(evidence.words)}" for evidence in self.evidence
+        )
+        return f"{place} by {format_provenance(self.provenance)}{time_suffix} states {proofs}"
 
 
 class PlanEntry(Record, omit_defaults=True):  # so that the longest checklist fits into one decision
@@ -249,6 +300,9 @@ class PlanEntriesParsed(Fact):
     order: tuple[PlanOrdering, ...] = ()
     by_bot: bool = False
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"entries of work in the lists of {log.format_item(self.item)}: {len(self.entries)}"
+
 
 @kind("commands-handled")
 class CommandsHandled(Fact):
@@ -263,12 +317,22 @@ class CommandsHandled(Fact):
     first: bool = False
     """Whether this was the first version of the text."""
 
+    def describe(self, log: LogFormatter) -> str:
+        return (
+            f"{len(self.digests)} command(s) in {log.format_origin(self.origin)} answered"
+            if self.digests
+            else f"mistakes in {log.format_origin(self.origin)} corrected"
+        )
+
 
 @kind("operator-answered")
 class TerminalCommandAnswered(Fact):
     """The fact that holds the answer to a command that was typed on the terminal, which is waiting for it."""
 
     messages: tuple[Message, ...]
+
+    def describe(self, log: LogFormatter) -> str:
+        return "the terminal was answered"
 
 
 @kind("reply-withheld")
@@ -279,6 +343,10 @@ class ReplyWithheld(Fact):
 
     item: IssueId
     muted: bool = False
+
+    def describe(self, log: LogFormatter) -> str:
+        reason = "it is muted" if self.muted else "the thread reached its hourly reply limit"
+        return f"no reply in {log.format_item(self.item)}: {reason}"
 
 
 class ThreadMuteChanged(Fact):
@@ -297,3 +365,6 @@ class CommandSetOrUndidSomething(Fact):
     undoes: bool
     """Whether the command took it back."""
     at: Instant
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the command was written {format_timestamp(self.at)}"

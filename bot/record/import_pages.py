@@ -4,6 +4,7 @@ from bot.basics.record import Record
 from bot.basics.vocabulary import Index, Instant, IssueId, IssueRef, RepoId, TextId
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, Origin
+from bot.record.log_text import LogFormatter, format_timestamp
 from bot.record.snapshots import Actor, Branches, ItemSnapshot, Marks, RepositorySnapshot, Source
 
 Query = tuple[tuple[str, str], ...]
@@ -105,6 +106,10 @@ class ImportAdvanced(Fact):
     since: Index
     step: ImportProgressAfterPage
 
+    def describe(self, log: LogFormatter) -> str:
+        page = "the last page" if self.step.onward is None else "a page"
+        return f"{page} of {self.step.what} of {log.format_repository(self.repo)} is read"
+
 
 @kind("import-begun")
 class ImportBegun(Fact):
@@ -112,3 +117,6 @@ class ImportBegun(Fact):
 
     repo: RepoId
     changed: Instant
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{log.format_repository(self.repo)} is read again from {format_timestamp(self.changed)}"

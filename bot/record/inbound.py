@@ -5,6 +5,7 @@ The snapshots in an event are what the webhook contained. Webhooks may arrive la
 whether a snapshot is newer than the state.
 """
 
+from abc import abstractmethod
 from enum import StrEnum
 from typing import TYPE_CHECKING
 
@@ -15,6 +16,7 @@ from bot.basics.vocabulary import CommentId, Index, InstallationId, Instant, Iss
 from bot.record.import_pages import PageListed
 from bot.record.kind import kind
 from bot.record.link import Link, Origin
+from bot.record.log_text import LogFormatter
 from bot.record.snapshots import Actor as Actor  # noqa: PLC0414 modules import these from here
 from bot.record.snapshots import Branches, Marks, ReviewStance
 from bot.record.snapshots import CommentSnapshot as CommentSnapshot  # noqa: PLC0414
@@ -333,6 +335,10 @@ class FeatureInbound(Record):
         @property
         def item(self) -> IssueId: ...
 
+    @abstractmethod
+    def describe(self, log: LogFormatter) -> str:
+        """Return the sentence with which ``ecos why`` shows this event."""
+
 
 @kind("look-due")
 class ItemPollDue(FeatureInbound):
@@ -341,6 +347,9 @@ class ItemPollDue(FeatureInbound):
     """
 
     item: IssueId
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"ecos asks GitHub about {log.format_item(self.item)} again"
 
 
 @kind("command-submitted")
@@ -357,6 +366,9 @@ class DashboardCommandSubmitted(FeatureInbound, omit_defaults=True):  # so that 
     """The version that the page showed: that of the draft, or of the wait that a release ends."""
     remark: Span | None = None
     """What the person typed after the command. It is a text, so that it can be erased."""
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"on the dashboard, {self.by.login} chose `{' '.join(self.words)}` for {log.format_item(self.item)}"
 
 
 class CrewOutputInbound(FeatureInbound):

@@ -1,9 +1,13 @@
 """Registers the name that each class has in the log. A class may be renamed or moved, but that name never changes."""
 
+from abc import abstractmethod
 from collections.abc import Callable, Mapping
+from typing import Any
 
 from bot.basics.record import Record
 from bot.basics.registry import Registry
+from bot.basics.vocabulary import Index, Instant
+from bot.record.log_text import LogFormatter
 
 _class_by_kind: dict[str, type] = {}
 _kind_by_class: dict[type, str] = {}
@@ -35,4 +39,15 @@ def kind[RecordT: Record](name: str) -> Callable[[type[RecordT]], type[RecordT]]
 
 
 class Fact(Record):
-    """The base class of what a decision found out. The ``FactFold`` for its class applies a fact to the state."""
+    """The base class of what a decision found out."""
+
+    def fold(self, branch: Any, index: Index, now: Instant) -> None:
+        """Apply this fact to ``branch``, a ``State``. ``index`` and ``now`` are those of the decision that found it.
+
+        Callers use ``apply_fact``, which also knows the facts that cannot import what they change.
+        """
+        raise NotImplementedError(f"{type(self).__name__} has no fold")
+
+    @abstractmethod
+    def describe(self, log: LogFormatter) -> str:
+        """Return the sentence with which ``ecos why`` shows this fact."""

@@ -7,6 +7,7 @@ from bot.record.action import Action, ActionId, Reaction
 from bot.record.detail import WriteOutcomeDetail
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
+from bot.record.log_text import LogFormatter
 
 ReplyDigests = tuple[tuple[ActionId, str], ...]
 """Pairs of a reply's action id and the digest of the text that ecos wrote last, which is empty if the receipt
@@ -25,6 +26,9 @@ class LeaveThreadRequested(FeatureInbound):
     replies: ReplyDigests = ()
     reactions: tuple[tuple[CommentId | None, Reaction], ...] = ()
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"the operator had ecos leave {log.format_item(self.item)}"
+
 
 @kind("delete-replies")
 class DeleteReplies(Action):
@@ -39,3 +43,6 @@ class EditedRepliesKept(WriteOutcomeDetail):
     """The detail that lists the ``replies`` that were not deleted, because a person has edited them."""
 
     replies: tuple[ActionId, ...]
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"replies that a person edited stay: {len(self.replies)}"

@@ -3,8 +3,7 @@
 from enum import StrEnum
 
 from bot.basics.record import Record
-from bot.basics.vocabulary import CommentId, DraftId, Instant, IssueId, Permission, Relation, TextId, UserId
-from bot.record.kind import Fact, kind
+from bot.basics.vocabulary import CommentId, IssueId, Permission, Relation, UserId
 from bot.record.text import Span
 
 
@@ -92,61 +91,6 @@ class InferredLink(Record):
     link: Link
     words: Span
     clue: InferredLinkClue
-
-
-@kind("links-inferred")
-class LinksInferred(Fact):
-    """The fact that lists all links that the title and the branch of ``pull`` imply. They replace the earlier ones."""
-
-    pull: IssueId
-    provenance: Provenance
-    """The author of the pull request."""
-    at: Instant
-    inferences: tuple[InferredLink, ...]
-
-
-@kind("link-declared")
-class LinkAddedByCommand(Fact):
-    """The fact that a person linked two items by command. The link lasts until somebody unlinks them."""
-
-    link: Link
-    origin: Origin | None
-    provenance: Provenance
-    at: Instant = Instant(0)
-    draft: DraftId | None = None
-    """The draft that listed the link, if the command was its approval."""
-
-
-@kind("link-declined")
-class LinkDeclinedByCommand(Fact):
-    """The fact that a person unlinked two items. The texts that state the link do not count until they change."""
-
-    link: Link
-    provenance: Provenance
-    native_stays: bool = False
-    """Whether a relation that a person made on GitHub itself still counts."""
-    undoes_draft: bool = False
-    """Whether the person only took back the approval of a draft. Texts that state the link then still count."""
-
-
-@kind("link-vouched")
-class LinkMentionConfirmed(Fact):
-    """The fact that somebody with triage rights confirmed a mention in ``texts``. An edit of these needs a
-    new confirmation.
-    """
-
-    link: Link
-    provenance: Provenance
-    texts: tuple[TextId, ...]
-
-
-@kind("link-restored")
-class RetainedLinkDataRestored(Fact):
-    """The fact that both ends of ``link`` are known again, so that the texts that had been overruled are
-    overruled again.
-    """
-
-    link: Link
 
 
 class MirrorEnd(StrEnum):

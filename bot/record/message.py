@@ -1,12 +1,13 @@
 """Defines the content of ecos's replies as values. The text is rendered from them and the state when it is posted."""
 
 from enum import StrEnum
-from typing import ClassVar
+from typing import Any, ClassVar
 
 from bot.basics.record import Record
-from bot.basics.vocabulary import IssueId
+from bot.basics.vocabulary import Instant, IssueId
 from bot.record.kind import kind
 from bot.record.observed import LateCommandSkipReason, MissingAppPermissions
+from bot.record.session import SessionId
 from bot.record.text import Span
 
 
@@ -48,7 +49,7 @@ class MistakeKind(StrEnum):
 
 
 class Message(Record):
-    """The base class for the content of a reply. The ``MessageRenderer`` for its class renders the text."""
+    """The base class for the content of a reply."""
 
     waits: ClassVar[bool] = False
     """Whether the message is posted later if the thread has reached its hourly limit. Other messages are dropped."""
@@ -63,6 +64,18 @@ class Message(Record):
         outdated.
         """
         return ""
+
+    @property
+    def session_to_read(self) -> tuple[SessionId, Instant | None] | None:
+        """The session to read before this message is rendered, and the time as of which to read it."""
+        return None
+
+    def render(self, audience: Any) -> str:
+        """Return the text of this message for ``audience``, an ``Audience``.
+
+        Callers use ``render_message``, which also knows the messages that cannot import their texts.
+        """
+        raise NotImplementedError(f"{type(self).__name__} cannot be rendered")
 
 
 @kind("help-shown")

@@ -254,3 +254,9 @@ class Source(Record):
 
 LISTED_EDIT_DELIVERY = DeliveryId("listed-edit")
 """The placeholder delivery id of an edit that a list showed. The text before such an edit may never have been read."""
+
+
+GHOST = Actor(UserId(10137), "ghost")
+"""The actor that stands for ``null`` in a REST answer. It is the account that GitHub shows in place of a
+deleted one.
+"""

@@ -11,7 +11,8 @@ from operator import attrgetter
 from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId, Relation, RepoId, TextId
 from bot.record.fact import ItemBodyTextSeen
-from bot.record.link import Link, LinksInferred, MirrorEnd, Origin
+from bot.record.link import Link, MirrorEnd, Origin
+from bot.record.link_facts import LinksInferred
 from bot.record.policy import ConfigFileLocation, FileKind
 from bot.state import keys, tables
 from bot.state.feature_tables.activity import FREEING_TIMES, record_freeing

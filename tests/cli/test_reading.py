@@ -7,17 +7,16 @@ from xml.etree import ElementTree as ET
 
 import pytest
 
-from bot.basics.vocabulary import AttemptId, DeliveryId, InstallationId, Permission, UserId
+from bot.basics.vocabulary import OPERATOR, AttemptId, DeliveryId, InstallationId, Permission, UserId
 from bot.cli.client.ledger import LedgerView
 from bot.cli.plans.status import _render_overview
 from bot.log.memory import MemoryHistory
 from bot.log.reader import LedgerReader
-from bot.orchestrator.inputs.command_answer import OPERATOR
-from bot.orchestrator.say.log_text import format_provenance
 from bot.record import codec
 from bot.record.action import make_action_id
 from bot.record.fact import InstallationObserved
 from bot.record.link import Provenance
+from bot.record.log_text import format_provenance
 from bot.record.payload import Decided, DeliveryMissed
 from bot.state.fold.evolve import FOLD_VERSION
 from bot.state.views import build_overview

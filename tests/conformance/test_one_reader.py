@@ -12,10 +12,10 @@ import pytest
 from bot.basics.record import replace
 from bot.basics.vocabulary import DeliveryId, TextId, Visibility
 from bot.github import listing, reader
-from bot.github.objects import GHOST, NOBODY
+from bot.github.objects import NOBODY
 from bot.github.port import GitHubAnswer
 from bot.record.inbound import CommentWritten, ItemWritten
-from bot.record.snapshots import Actor
+from bot.record.snapshots import GHOST, Actor
 from bot.webhooks.translate import Texts, TranslatedDelivery, translate
 from tests.webhooks.deliveries import ISSUE, REPOSITORY
 

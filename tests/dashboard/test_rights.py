@@ -31,7 +31,7 @@ from bot.dashboard.viewers import ViewerFactory
 from bot.features.agents.runs.drops.facts import DropEffects
 from bot.features.agents.runs.plan_review.report import PlanReviewReport
 from bot.features.agents.runs.service.transcript_store import AttemptTranscript
-from bot.features.plans.drafts.facts import Cited
+from bot.features.plans.drafts.details import Cited
 from bot.features.plans.drafts.table import Draft
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.draft import DraftPurpose

@@ -9,14 +9,13 @@ from bot.orchestrator.feature import Feature
 from bot.orchestrator.inputs.command_answer import CommandAnswer, CommandHandler, Speaker, resolve_command_item
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
+from bot.orchestrator.say.audience import Audience
 from bot.record.fact import Fact, TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import kind
 from bot.record.link import Provenance
+from bot.record.log_text import LogFormatter, format_provenance
 from bot.record.message import Message, MistakeNoted
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.text.mentions import ItemMention
@@ -41,6 +40,13 @@ class Saluted(Fact):
     item: IssueId
     provenance: Provenance
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        count = SALUTES.of(branch).get(self.item, 0)
+        SALUTES.put(branch, self.item, count + 1, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return _describe_salute(self, log)
+
 
 @kind("salute-called")
 class SaluteCalled(FeatureInbound):
@@ -49,12 +55,20 @@ class SaluteCalled(FeatureInbound):
     item: IssueId
     provenance: Provenance
 
+    def describe(self, log: LogFormatter) -> str:
+        return _describe_salute(self, log)
+
 
 @kind("salutes-shown")
 class SalutesShown(Message):
     """The reply that says how often people saluted to an item."""
 
     item: IssueId
+
+    def render(self, audience: Audience) -> Markdown:
+        return TEXTS[audience.language].salutes_shown(
+            name=audience.render_item_link(self.item), count=SALUTES.of(audience.state).get(self.item, 0)
+        )
 
 
 def _handle_salute_command(command: Salute, speaker: Speaker, situation: Situation) -> CommandAnswer:
@@ -71,17 +85,6 @@ def _decide_salute_call(inbound: Inbound, situation: Situation) -> Decision:
         return EMPTY_DECISION
     saluted = Saluted(inbound.item, inbound.provenance)
     return Decision(facts=(saluted, TerminalCommandAnswered(())))
-
-
-def _count_salute(branch: State, fact: Saluted, index: Index, now: Instant) -> None:
-    count = SALUTES.of(branch).get(fact.item, 0)
-    SALUTES.put(branch, fact.item, count + 1, index)
-
-
-def _render_salute_reply(message: SalutesShown, audience: Audience) -> Markdown:
-    return TEXTS[audience.language].salutes_shown(
-        name=audience.render_item_link(message.item), count=SALUTES.of(audience.state).get(message.item, 0)
-    )
 
 
 def _describe_salute(fact: Saluted | SaluteCalled, log: LogFormatter) -> str:
@@ -104,8 +107,5 @@ SALUTE = Feature(
     ),
     command_handlers=(CommandHandler(Salute, _handle_salute_command),),
     rules=(_decide_salute_call,),
-    folds=(FactFold(Saluted, _count_salute),),
     tables=(SALUTES,),
-    message_renderers=(MessageRenderer(SalutesShown, _render_salute_reply),),
-    log_descriptions=(LogDescription(Saluted, _describe_salute), LogDescription(SaluteCalled, _describe_salute)),
 )

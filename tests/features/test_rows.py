@@ -2,12 +2,13 @@
 
 from collections import Counter
 
+import pytest
 from msgspec.structs import fields
 
 from bot.basics.registry import Registry
 from bot.commands.catalogue import list_command_specs
 from bot.commands.command import Command
-from bot.features.feature_list import FEATURES
+from bot.features.feature_list import FEATURES, PACKAGES_WITH_KINDS, find_modules_with_kinds
 from bot.features.plans.drafts.purposes import PURPOSES
 from bot.orchestrator import feature as declaration
 from bot.orchestrator.act.write_table import WRITE_KINDS
@@ -15,19 +16,18 @@ from bot.orchestrator.feature import Feature
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.rules.command_table import COMMAND_HANDLERS
-from bot.orchestrator.say.replies import MESSAGE_RENDERERS
-from bot.orchestrator.why.descriptions import LOG_DESCRIPTIONS
+from bot.orchestrator.say.replies import render_message
 from bot.record.action import Action, RefreshItemAspect
 from bot.record.detail import WriteOutcomeDetail
 from bot.record.draft import DraftPurpose
 from bot.record.fact import Fact, TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound, TerminalCommandSubmitted
 from bot.record.message import Message
-from bot.state.fold.facts import FOLDS
+from bot.state.fold.facts import apply_fact
 from bot.state.maintained_aspects import get_maintained_aspects
 from tests.features.extra_feature import register_extra_feature
 from tests.orchestrator.decider import Decider
-from tests.record.nouns import list_record_subclasses
+from tests.record.nouns import RECORD_TYPES, list_record_subclasses
 
 COMMANDS = {command_type.__name__ for command_type in Command.__subclasses__()}
 """The commands by name, because a dataclass with slots is created twice, and its first class may live on for
@@ -42,12 +42,28 @@ def test_each_command_has_exactly_one_spec_and_one_handler() -> None:
     assert rows == meanings == Counter(COMMANDS)
 
 
-def test_each_fact_has_one_fold_and_each_logged_type_has_one_description() -> None:
-    facts = Counter(list_record_subclasses(Fact))
-    told = facts + Counter(list_record_subclasses(WriteOutcomeDetail)) + Counter(list_record_subclasses(FeatureInbound))
+@pytest.mark.parametrize(
+    ("base", "method", "dispatcher"), [(Fact, "fold", apply_fact), (Message, "render", render_message)]
+)
+def test_each_fact_and_message_has_either_its_method_or_a_registered_function(base, method, dispatcher):
+    records = set(list_record_subclasses(base))
+    without_method = {record for record in records if getattr(record, method) is getattr(base, method)}
 
-    assert Counter(row.fact for row in FOLDS.rows) == facts
-    assert Counter(row.fact for row in LOG_DESCRIPTIONS.rows) == told
+    assert without_method == dispatcher.registry.keys() - {object}
+
+
+@pytest.mark.parametrize("base", [Fact, WriteOutcomeDetail, FeatureInbound])
+def test_each_fact_outcome_and_inbound_of_a_feature_describes_itself(base):
+    assert [record for record in list_record_subclasses(base) if record.describe is base.describe] == []
+
+
+def test_every_kind_is_declared_where_a_starting_program_finds_it():
+    found = {module for package in PACKAGES_WITH_KINDS for module in find_modules_with_kinds(package)}
+    dispatched = [*apply_fact.registry.items(), *render_message.registry.items()]
+
+    assert found == set(find_modules_with_kinds(""))
+    assert found >= {record.__module__ for record in RECORD_TYPES}
+    assert found >= {function.__module__ for record, function in dispatched if record is not object}
 
 
 def test_each_action_and_each_refreshed_aspect_has_exactly_one_write_kind() -> None:
@@ -55,12 +71,6 @@ def test_each_action_and_each_refreshed_aspect_has_exactly_one_write_kind() -> N
     rows = Counter((row.action, row.aspect) for row in WRITE_KINDS.rows)
 
     assert rows == Counter(actions | {(RefreshItemAspect, aspect) for aspect in get_maintained_aspects()})
-
-
-def test_each_message_type_has_exactly_one_renderer() -> None:
-    told = Counter(row.message for row in MESSAGE_RENDERERS.rows)
-
-    assert told == Counter(list_record_subclasses(Message))
 
 
 def test_feature_rule_runs_after_the_core_rules() -> None:

@@ -13,11 +13,11 @@ from bot.github.listing import (
     read_items,
     read_review_comments,
 )
-from bot.github.objects import GHOST
 from bot.github.port import GitHubAnswer, NoAnswer
 from bot.github.reader import build_next_page_call
 from bot.record.comment import CommentKind, make_comment_id
 from bot.record.inbound import Actor
+from bot.record.snapshots import GHOST
 from tests.github.listing_harness import COMMENT
 
 HERE, WAZAA = InstallationId(7), RepoName("acme", "WAZAA")

@@ -11,7 +11,7 @@ from bot.basics.errors import Outage
 from bot.basics.vocabulary import Instant, ItemKind, ItemState, Permission, RepoId, RepoName, UserId, Visibility
 from bot.github import comment, reader
 from bot.github.comment import read_comment_body
-from bot.github.objects import GHOST, FetchedItem, parse_shape, to_instant
+from bot.github.objects import FetchedItem, parse_shape, to_instant
 from bot.github.port import Call, GitHubAnswer, NoAnswer, NoToken, Outcome
 from bot.github.reader import (
     App,
@@ -33,6 +33,7 @@ from bot.record.comment import CommentKind
 from bot.record.import_pages import RelationSummary
 from bot.record.inbound import Actor, RepositorySnapshot
 from bot.record.policy import RepositorySelection
+from bot.record.snapshots import GHOST
 from tests.github.reader_harness import CALLS, HERE, WAZAA
 
 ANN = {"id": 5, "login": "ann", "type": "User"}

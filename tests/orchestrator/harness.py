@@ -10,7 +10,8 @@ from bot.basics.vocabulary import IssueId, IssueRef, ItemKind, ItemState, Permis
 from bot.record.action import Action
 from bot.record.fact import Fact, InstallationObserved, ItemObserved, RepositoryImportCompleted, RepositoryObserved
 from bot.record.inbound import ItemSnapshot
-from bot.record.link import Link, LinkAddedByCommand, Provenance
+from bot.record.link import Link, Provenance
+from bot.record.link_facts import LinkAddedByCommand
 from bot.record.payload import PolicyAdopted
 from bot.system.garbage_collector import pause_garbage_collector
 from tests.orchestrator.decider import HERE, OWNER, POLICY, WAZAA

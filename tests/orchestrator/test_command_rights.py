@@ -19,7 +19,8 @@ from bot.orchestrator.rules.command import handle_commands
 from bot.record.action import Reply
 from bot.record.draft import DraftPurpose
 from bot.record.inbound import CommentWritten, DashboardCommandSubmitted
-from bot.record.link import Link, LinkDeclinedByCommand, Provenance
+from bot.record.link import Link, Provenance
+from bot.record.link_facts import LinkDeclinedByCommand
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.observed import STAND_IN_USER_ID
 from bot.record.policy import Agent, Levels

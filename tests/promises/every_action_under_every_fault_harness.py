@@ -21,7 +21,7 @@ from bot.features.agents.runs.removals.reopening import ReopenUnfinished
 from bot.features.agents.split.empty_plan import CloseEmptyPlan
 from bot.features.agents.split.plan_title import RenamePlan, TitleChange
 from bot.features.agents.split.writes import ClosePart, FilePart, IssueAsFiled
-from bot.features.plans.drafts.facts import LINK_THEORY_ASPECT, SECTION_ASPECTS, CommentTimes
+from bot.features.plans.drafts.details import LINK_THEORY_ASPECT, SECTION_ASPECTS, CommentTimes
 from bot.features.plans.drafts.proposal_closing import CloseProposal
 from bot.features.plans.drafts.proposal_editing import EditProposal, ProposalEditWriteInput
 from bot.features.plans.drafts.proposal_notes import ProposalNote, WriteProposalNote

@@ -14,7 +14,8 @@ from bot.record.action import Action, Aspect, DesiredStateAction, RefreshItemAsp
 from bot.record.detail import Details
 from bot.record.entry import CommittedEntry
 from bot.record.fact import Fact, ItemRemoved, LinkEvidenceStated
-from bot.record.link import Evidence, Link, LinkDeclinedByCommand, LinkMentionConfirmed, MirrorEnd, Origin, Provenance
+from bot.record.link import Evidence, Link, MirrorEnd, Origin, Provenance
+from bot.record.link_facts import LinkDeclinedByCommand, LinkMentionConfirmed
 from bot.record.payload import Attempting, Done, RepeatedWriteChecked
 from bot.record.text import Span
 from bot.state import snapshot

@@ -18,7 +18,7 @@ from msgspec.structs import fields
 
 from bot.basics.errors import BrokenInvariant
 from bot.basics.vocabulary import CommentId, Index, Instant, IssueId, ReplicaId, RepoId, Term, TextId
-from bot.features.plans.drafts.facts import DraftEditedByPerson, ProposalSeen, SectionEnd, SectionEnded
+from bot.features.plans.drafts.details import DraftEditedByPerson, ProposalSeen, SectionEnd, SectionEnded
 from bot.features.plans.native.facts import MirrorEnded
 from bot.features.plans.rollup.comment_pin import CommentPinEnd, CommentPinEnded
 from bot.record import codec, upcasters

@@ -14,7 +14,8 @@ from bot.basics.vocabulary import (
 )
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.detail import Details
-from bot.record.link import Link, LinkAddedByCommand, Provenance
+from bot.record.link import Link, Provenance
+from bot.record.link_facts import LinkAddedByCommand
 from bot.record.observed import AppIdentitySeen, DecisionObservations, PermissionSeen
 from bot.record.policy import Policy
 from bot.record.snapshots import Actor, ItemSnapshot, RepositorySnapshot

@@ -65,15 +65,11 @@ from bot.record.fact import (
     TerminalCommandAnswered,
 )
 from bot.record.inbound import Actor, ItemSnapshot, RepositorySnapshot, RunSnapshot, TerminalCommandSubmitted
-from bot.record.link import (
-    Evidence,
-    Link,
+from bot.record.link import Evidence, Link, MirrorEnd, Origin, Provenance
+from bot.record.link_facts import (
     LinkAddedByCommand,
     LinkDeclinedByCommand,
     LinkMentionConfirmed,
-    MirrorEnd,
-    Origin,
-    Provenance,
     RetainedLinkDataRestored,
 )
 from bot.record.message import HelpShown

@@ -9,7 +9,8 @@ from hypothesis import strategies as st
 
 from bot.basics.vocabulary import Instant, IssueId, Permission, Relation, RepoId, UserId
 from bot.features.plans.native.facts import NativeObserved
-from bot.record.link import Link, LinkAddedByCommand, Provenance
+from bot.record.link import Link, Provenance
+from bot.record.link_facts import LinkAddedByCommand
 from bot.state.cycles import closes_cycle, find_all_cycles, find_cycles, make_successor_function
 from bot.state.views import build_overview
 from tests.state.logs import ITEMS, LogBuilder

@@ -33,7 +33,8 @@ from bot.record.fact import (
     RepositoryRemoved,
 )
 from bot.record.inbound import RepositorySnapshot
-from bot.record.link import LinkAddedByCommand, LinkDeclinedByCommand, Provenance
+from bot.record.link import Provenance
+from bot.record.link_facts import LinkAddedByCommand, LinkDeclinedByCommand
 from bot.record.message import HelpShown
 from bot.record.payload import Attempting, Done, Failed, Parked, TermStarted, UnparkChoice, Unparked
 from bot.state.fold import evolve

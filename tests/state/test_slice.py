@@ -7,14 +7,11 @@ from hypothesis import strategies as st
 from bot.basics.vocabulary import Index, IssueId, Permission, Relation, UserId
 from bot.features.upkeep.mute.facts import ThreadMuted, ThreadUnmuted
 from bot.record.fact import CommandsHandled, Fact, ItemObserved, ItemRemoved, LinkEvidenceStated, PullHeadObserved
-from bot.record.link import (
-    Evidence,
-    Link,
+from bot.record.link import Evidence, Link, Origin, Provenance
+from bot.record.link_facts import (
     LinkAddedByCommand,
     LinkDeclinedByCommand,
     LinkMentionConfirmed,
-    Origin,
-    Provenance,
     RetainedLinkDataRestored,
 )
 from bot.record.text import Span
@@ -62,8 +59,8 @@ def test_folding_facts_on_slice_matches_folding_on_full_state(
     part, whole = build_slice(log.state, wanted), log.state.create_branch()
     for fact in found:
         if ends_of(fact) & items:
-            apply_fact(part, fact, Index(whole.applied_index + 1), START)
-            apply_fact(whole, fact, Index(whole.applied_index + 1), START)
+            apply_fact(fact, part, Index(whole.applied_index + 1), START)
+            apply_fact(fact, whole, Index(whole.applied_index + 1), START)
 
     assert build_slice(part, wanted) == build_slice(whole, wanted)
 
@@ -78,7 +75,7 @@ def test_branch_of_slice_reports_changed_keys_and_leaves_original_unchanged(
     after = before.create_branch()
     for fact in found:
         if ends_of(fact) & items:
-            apply_fact(after, fact, Index(log.state.applied_index + 1), START)
+            apply_fact(fact, after, Index(log.state.applied_index + 1), START)
 
     every = {*links, *after.links}
     assert set(find_changed_keys(before.links, after.links)) == {
@@ -104,8 +101,8 @@ def test_slice_lists_only_newly_folded_links_for_unrequested_item() -> None:
     old, new = (Link(end, Relation.RELATES, far) for end in (near, other))
     log = LogBuilder()
     part = build_slice(log.record_decision(LinkAddedByCommand(old, None, SAM)), map(keys.make_item_key, (near, other)))
-    apply_fact(part, LinkAddedByCommand(new, None, SAM), Index(9), START)
-    apply_fact(part, LinkDeclinedByCommand(old, SAM), Index(9), START)
+    apply_fact(LinkAddedByCommand(new, None, SAM), part, Index(9), START)
+    apply_fact(LinkDeclinedByCommand(old, SAM), part, Index(9), START)
 
     assert part.links_of[far] == (new,)
 
@@ -118,7 +115,7 @@ def test_removing_item_from_slice_drops_links_stated_in_unrequested_items() -> N
     log = LogBuilder()
     log.record_decision(LinkEvidenceStated(Origin(far), text, SAM, START, evidence))
     part = build_slice(log.state, [keys.make_item_key(near)])
-    apply_fact(part, ItemRemoved(near), Index(9), START)
+    apply_fact(ItemRemoved(near), part, Index(9), START)
 
     assert not part.links
 

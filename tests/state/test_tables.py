@@ -98,17 +98,17 @@ def test_global_feature_table_is_in_every_slice_and_survives_item_removal() -> N
     assert dict(MOODS.of(build_slice(state, []))) == {"calm": 3}
     assert state.get_version(keys.REPOSITORIES) == 4, "a decision that read it is superseded"
     assert snapshot.deserialize_state(snapshot.serialize_state(state)) == state
-    apply_fact(state, ItemRemoved(HERE), Index(9), START)
-    apply_fact(state, RepositoryRemoved(THERE.repo), Index(10), START)
+    apply_fact(ItemRemoved(HERE), state, Index(9), START)
+    apply_fact(RepositoryRemoved(THERE.repo), state, Index(10), START)
     assert dict(MOODS.of(state)) == {"calm": 3}
 
 
 def test_feature_table_rows_are_removed_with_their_item_or_repository() -> None:
     state = noted()
-    apply_fact(state, ItemRemoved(HERE), Index(9), START)
+    apply_fact(ItemRemoved(HERE), state, Index(9), START)
     assert {*STARS.of(state)} == {origin.item for origin in NOTES.of(state)} == {THERE, FAR}
 
-    apply_fact(state, RepositoryRemoved(THERE.repo), Index(10), START)
+    apply_fact(RepositoryRemoved(THERE.repo), state, Index(10), START)
     assert {*STARS.of(state)} == {origin.item for origin in NOTES.of(state)} == {FAR}
 
 
@@ -122,7 +122,7 @@ def test_feature_table_can_derive_owning_item_from_row_value() -> None:
     FLAGS.put(state, "red", HERE, index=None)
     assert state.get_version(keys.make_item_key(HERE)) == 1, "no decision is superseded by that"
 
-    apply_fact(state, ItemRemoved(HERE), Index(9), START)
+    apply_fact(ItemRemoved(HERE), state, Index(9), START)
     assert dict(FLAGS.of(state)) == {"blue": THERE}
 
 
@@ -130,7 +130,7 @@ def test_feature_table_value_is_updated_when_its_item_is_transferred() -> None:
     state = State()
     FLAGS.put(state, "red", HERE, Index(1))
     FLAGS.put(state, "blue", THERE, Index(2))
-    apply_fact(state, ItemRemoved(HERE, FAR, followed=True), Index(9), START)
+    apply_fact(ItemRemoved(HERE, FAR, followed=True), state, Index(9), START)
 
     assert dict(FLAGS.of(state)) == {"red": FAR, "blue": THERE}
     assert [state.get_version(keys.make_item_key(item)) for item in (THERE, FAR)] == [2, 9]

@@ -5,14 +5,9 @@ person edited.
 import pytest
 
 from bot.basics.vocabulary import DraftId, Index, Instant, IssueId, Permission, RepoId, TextId, UserId
-from bot.features.plans.drafts.facts import (
-    LINK_THEORY_ASPECT,
-    DraftApproved,
-    DraftAsked,
-    DraftTextRecorded,
-    SectionEnd,
-    SectionEnded,
-)
+from bot.features.plans.drafts.approved import DraftApproved
+from bot.features.plans.drafts.details import LINK_THEORY_ASPECT, SectionEnd, SectionEnded
+from bot.features.plans.drafts.facts import DraftAsked, DraftTextRecorded
 from bot.record.detail import Details
 from bot.record.draft import DraftAuthorKind, DraftPurpose
 from bot.record.link import Provenance
@@ -33,7 +28,7 @@ def approve(own: WrittenAspect, *, by_hand: bool) -> WrittenAspect:
     anna = Provenance(UserId(5), "anna", Permission.MAINTAIN)
     asked = DraftAsked(name, PLAN, DraftPurpose.LINK_THEORY, anna, at, anew=not by_hand)
     for fact in (asked, DraftTextRecorded(name, DraftAuthorKind.CREW, body), DraftApproved(name, body, anna, at)):
-        apply_fact(branch, fact, Index(1), at)
+        apply_fact(fact, branch, Index(1), at)
     return branch.written_aspects[PLACE]
 
 

@@ -34,7 +34,8 @@ from bot.features.oversight.awareness.next_step.step import StepKind
 from bot.features.oversight.awareness.signal import AwarenessRuleId
 from bot.features.oversight.awareness.stage.position import PlanCondition
 from bot.features.oversight.preflight.in_proposal.texts import _GITHUB_PROBLEMS
-from bot.features.plans.drafts.facts import DraftEndReason, MasterStatus
+from bot.features.plans.drafts.details import MasterStatus
+from bot.features.plans.drafts.facts import DraftEndReason
 from bot.features.plans.drafts.research.matcher import ReferenceStatus
 from bot.features.plans.drafts.table import AGENT_STAGES, DraftStage
 from bot.features.plans.drafts.writers.session_notes_writer import NOTE_KINDS_BY_PRIORITY

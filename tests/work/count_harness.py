@@ -2,7 +2,8 @@
 
 from bot.basics.vocabulary import Index, Instant, IssueId, ItemKind, ItemState, Relation, TextId
 from bot.record.fact import PlanEntriesParsed, PlanEntry
-from bot.record.link import InferredLink, InferredLinkClue, Link, LinksInferred
+from bot.record.link import InferredLink, InferredLinkClue, Link
+from bot.record.link_facts import LinksInferred
 from bot.record.text import Span
 from bot.state.feature_tables.plans import TRACKED_MASTERS
 from bot.work.count import count_plan

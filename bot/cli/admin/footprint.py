@@ -13,7 +13,7 @@ from bot.features.agents.claims.holds.ending import EndQuestion, QuestionEnded
 from bot.features.agents.claims.writes import CLAIM_LABEL_ASPECT, Assign
 from bot.features.agents.runs.comment.feature import RUN_COMMENT
 from bot.features.agents.split.writes import FilePart
-from bot.features.plans.drafts.facts import SECTION_ASPECTS, ProposalNoted
+from bot.features.plans.drafts.details import SECTION_ASPECTS, ProposalNoted
 from bot.features.plans.drafts.proposal_closing import CloseProposal, ProposalClosed
 from bot.features.plans.drafts.proposal_notes import WriteProposalNote
 from bot.features.plans.drafts.table import OPEN_DRAFTS, SECTION_TABLES, is_section_edited_by_person

@@ -226,7 +226,7 @@ def _render_decision(inbound: Inbound, decided: Decided, audience: Audience, ask
     yield f"received: {sentences.describe_inbound(inbound)}"
     if not isinstance(ask, OfflineGitHub):
         yield from (f"GitHub said: {line}" for line in sentences.describe_observations(decided.observed, inbound))
-    yield from (f"found: {sentences.describe_fact(fact)}" for fact in decided.facts)
+    yield from (f"found: {fact.describe(sentences)}" for fact in decided.facts)
     for position, action in enumerate(decided.actions):
         name = make_action_id(decided.cause, position)
         yield f"to do: {sentences.describe_action(action)} ({name})"

@@ -23,7 +23,7 @@ from bot.features.oversight.performance.report import (
     parse_metric_names,
 )
 from bot.features.oversight.performance.samples import SampleCollector
-from bot.orchestrator.say.log_text import format_timestamp
+from bot.record.log_text import format_timestamp
 from bot.system.garbage_collector import pause_garbage_collector
 
 OPTIONS = (

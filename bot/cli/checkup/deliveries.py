@@ -13,9 +13,9 @@ from bot.github.registration import DELIVERIES_PATH
 from bot.log.history import HistoryReader
 from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.orchestrator.runtime.recovery import get_entry_time
-from bot.orchestrator.say.log_text import format_timestamp
 from bot.orchestrator.why.bot_report import BotReport
 from bot.record import codec
+from bot.record.log_text import format_timestamp
 from bot.record.payload import DeliveryMissed, make_webhook_cause
 from bot.state.deliveries import get_redelivery_window
 from bot.state.model import State

@@ -19,7 +19,7 @@ from bot.config.variables import NO_AGENT, PRIVATE_KEY_PATH_VARIABLE, PRIVATE_KE
 from bot.crews.settings import EXTRACTIVE
 from bot.github.app_auth import load_private_key
 from bot.log.reader import LedgerReader
-from bot.orchestrator.say.log_text import format_timestamp
+from bot.record.log_text import format_timestamp
 from bot.state.model import State
 from bot.state.views import list_parked_causes
 from bot.system.disk import BYTES_PER_MB, measure_disk_space

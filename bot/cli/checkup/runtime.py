@@ -17,8 +17,8 @@ from bot.log.file_guard import LedgerLost, raise_if_ledger_lost
 from bot.log.history import HistoryReader
 from bot.messaging.bus.factory import open_bus
 from bot.messaging.tokens import read_token_file
-from bot.orchestrator.say.log_text import format_timestamp
 from bot.orchestrator.why.bot_report import BotReport
+from bot.record.log_text import format_timestamp
 from bot.state.pending import MAX_CLOCK_SKEW, is_beyond_clock_skew
 from bot.system.clock import wall_clock
 

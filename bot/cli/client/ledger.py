@@ -26,10 +26,10 @@ from bot.log.schema import describe_read_error
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.runtime.recovery import recover_state, refuse_newer_ledger
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.log_text import format_timestamp
 from bot.orchestrator.scan_view import build_scan_view
 from bot.orchestrator.sync.log_upgrade import add_missing_plan_entries
 from bot.record import codec
+from bot.record.log_text import format_timestamp
 from bot.record.observed import AppIdentitySeen
 from bot.record.payload import Decided
 from bot.state.imports import is_filled_by_scan

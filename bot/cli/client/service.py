@@ -8,9 +8,9 @@ from bot.basics.vocabulary import DAY, Instant
 from bot.cli.client.loopback import send_operator_request
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS, LiveFacts
 from bot.orchestrator.inputs import name_lookup
-from bot.orchestrator.say.log_text import format_timestamp
 from bot.orchestrator.why.bot_report import BotReport, PollingReport
 from bot.orchestrator.why.waits import STOPPED_BOT_REPORT, SURVEY_WORK_NAME
+from bot.record.log_text import format_timestamp
 from bot.record.plain import from_plain
 from bot.state.imports import is_filled_by_scan, is_token_installation
 from bot.state.model import State

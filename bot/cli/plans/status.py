@@ -52,10 +52,10 @@ from bot.orchestrator.inputs.incoming_text import get_ordering_item
 from bot.orchestrator.runtime.recovery import load_inbound
 from bot.orchestrator.say import replies
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.log_text import format_timestamp
 from bot.orchestrator.why.bot_report import BotReport
 from bot.orchestrator.why.log_describer import LogDescriber
 from bot.orchestrator.why.waits import IN_PROGRESS_REASON, STOPPED_BOT_REPORT, PendingWork, list_pending_work
+from bot.record.log_text import format_timestamp
 from bot.record.message import StatusShown
 from bot.state.imports import is_filled_by_scan
 from bot.state.reachability import find_unreachable_repos

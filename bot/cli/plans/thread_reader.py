@@ -29,7 +29,7 @@ from bot.github import listing, reader
 from bot.github.files.contents import build_contents_call, read_contents
 from bot.github.listing import FetchedComment
 from bot.github.native_relations import build_related_items_call, read_related_items
-from bot.github.objects import GHOST, FetchedItem
+from bot.github.objects import FetchedItem
 from bot.github.port import Call, Outcome
 from bot.github.reader import NotOffered
 from bot.orchestrator.inputs import name_lookup
@@ -59,6 +59,7 @@ from bot.record.policy import (
     FileKind,
     Levels,
 )
+from bot.record.snapshots import GHOST
 from bot.record.text import SALT_BYTES, Place
 from bot.state.model import State
 from bot.state.repo_settings import resolve_settings

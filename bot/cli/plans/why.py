@@ -19,7 +19,7 @@ from bot.cli.plans.turns import list_turn_rows, print_turns
 from bot.cli.terminal import json_option, pass_environment
 from bot.features.agents.runs.facts import BeatCalled
 from bot.orchestrator.say import replies
-from bot.orchestrator.say.log_text import HISTORY_TRACERS, format_timestamp
+from bot.orchestrator.say.history_tracer import HISTORY_TRACERS
 from bot.orchestrator.why.bot_report import BotReport
 from bot.orchestrator.why.cause_history import (
     CauseEvent,
@@ -31,6 +31,7 @@ from bot.orchestrator.why.cause_history import (
 from bot.orchestrator.why.cause_narrator import CauseNarrator
 from bot.orchestrator.why.log_describer import LogDescriber
 from bot.record.action import RefreshItemAspect
+from bot.record.log_text import format_timestamp
 from bot.record.message import LinkOriginsShown, StatusShown
 from bot.record.payload import Decided, Received
 from bot.state.feature_tables.holds import find_open_question
@@ -133,7 +134,7 @@ def _describe_effects_on_item(item: IssueId, decided: Decided, sentences: LogDes
 
     Routine refreshes of what ecos keeps up to date there are left out.
     """
-    fact_lines = [sentences.describe_fact(fact) for fact in decided.facts if contains_item(fact, item)]
+    fact_lines = [fact.describe(sentences) for fact in decided.facts if contains_item(fact, item)]
     return fact_lines or [
         f"to do: {sentences.describe_action(action)}"
         for action in decided.actions

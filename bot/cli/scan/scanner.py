@@ -16,7 +16,6 @@ from bot.features.upkeep.imports.facts import RepositoryNamed, RescanAsked, Scan
 from bot.features.upkeep.plan_finder.listing import is_file_list_current, update_file_list
 from bot.features.upkeep.plan_finder.uses import manifests, updater
 from bot.github.files.contents import build_contents_call, read_contents
-from bot.github.objects import GHOST
 from bot.github.port import Call, Outcome
 from bot.github.reader import FetchedInstallation, NotOffered
 from bot.log.salts import generate_salt
@@ -32,6 +31,7 @@ from bot.orchestrator.sync.repository_import import ImportTask, RepositoryImport
 from bot.record.inbound import Actor, Inbound, RepositoryChange, RepositoryChanged, RepositorySnapshot
 from bot.record.payload import ConfigFilesRead, PolicyAdopted, Received, UnparkChoice, Unparked
 from bot.record.policy import OWNER_CONFIG_REPOSITORY, ConfigFileLocation, FileKind, Policy
+from bot.record.snapshots import GHOST
 from bot.state.deliveries import MAX_WEBHOOK_DELAY
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.imports import SCANS, Scan, make_scan_installation_id

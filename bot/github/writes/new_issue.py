@@ -26,6 +26,7 @@ from bot.github.writes.retry_timing import classify_failure_with_quiet_period, c
 from bot.github.writes.task import FinalCheckResult, GivenUp, SettleResult, WritePerformed, WriteResult, WriteTask
 from bot.record.detail import Details, WriteOutcomeDetail
 from bot.record.kind import kind
+from bot.record.log_text import LogFormatter
 
 CLOSE_AS_NOT_PLANNED = {"state": "closed", "state_reason": "not_planned"}
 """The body of the request that closes an issue as not planned."""
@@ -43,6 +44,9 @@ class IssueFiled(WriteOutcomeDetail):
     """The detail of a receipt that records the number of the issue that was opened."""
 
     number: int
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"as #{self.number}"
 
 
 async def file_issue(task: WriteTask) -> WriteResult:

@@ -39,8 +39,7 @@ from bot.orchestrator.inputs.correction import is_obsolete_reply
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.failures import park_failed_work
 from bot.orchestrator.runtime.scheduler import WakeSignal
-from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.replies import index_renderers_by_type
+from bot.orchestrator.say.audience import Audience, SlowMessage
 from bot.orchestrator.sync.import_worker import ImportWorker
 from bot.record.action import Action, ActionId, ActionKind, Reply, get_action_kind, make_action_id
 from bot.record.fact import RepositoryAccessChanged, RepositoryObserved, RepositoryRemoved, ThreadMuteChanged
@@ -194,17 +193,16 @@ class ActionWorker:
         if not isinstance(action, Reply):
             return inputs
         for message in action.messages:
-            renderer = index_renderers_by_type()[type(message)]
-            if context.session and renderer.session:
+            if context.session and message.session_to_read:
                 try:
-                    inputs[message] = await context.session(*renderer.session(message))
+                    inputs[message] = await context.session(*message.session_to_read)
                 except Outage as error:
                     context.warn(f"a reply shows only a part of a session: {error}")
             repository = context.state.repositories.get(action.item.repo)
-            if renderer.search and repository and message not in inputs:
+            if isinstance(message, SlowMessage) and repository and message not in inputs:
                 read_text = context.history.get_text  # the cache of texts is not thread-safe
                 audience = Audience(context.state, read_text, context.pages, repository.snapshot, context.now)
-                inputs[message] = await context.run_in_thread(partial(renderer.search, message, audience))
+                inputs[message] = await context.run_in_thread(partial(message.prepare, audience))
         return inputs
 
     async def _prepare_task(

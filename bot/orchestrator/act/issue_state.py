@@ -13,8 +13,8 @@ from bot.github.writes.single_call import (
 from bot.github.writes.task import WriteTask
 from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.log_text import LogFormatter
 from bot.record.action import Action
+from bot.record.log_text import LogFormatter
 
 
 def define_state_write[ActionType: Action](

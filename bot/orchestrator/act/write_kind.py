@@ -9,8 +9,8 @@ from bot.basics.vocabulary import Instant
 from bot.github.writes.task import FinalCheckResult, SettleResult, WritePerformed, WriteResult, WriteTask
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.log_text import LogFormatter
 from bot.record.action import Action, Aspect, RefreshItemAspect
+from bot.record.log_text import LogFormatter
 from bot.state.model import State
 
 

@@ -16,7 +16,6 @@ from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePrior
 from bot.orchestrator.inputs import correction, edit_conflict, reply_limit
 from bot.orchestrator.say import replies
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.log_text import LogFormatter
 from bot.orchestrator.say.wording import TEXTS
 from bot.record.action import (
     Action,
@@ -30,6 +29,7 @@ from bot.record.action import (
     get_action_kind,
 )
 from bot.record.comment import describe_comment
+from bot.record.log_text import LogFormatter
 from bot.state.maintained_aspects import find_maintained_comment
 
 

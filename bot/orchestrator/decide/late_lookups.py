@@ -13,7 +13,7 @@ from bot.commands.command import Command
 from bot.github import changes, listing, reader
 from bot.github.changes import ChangedComment, ChangedItem, IssueEvent, Json
 from bot.github.comment import build_comment_call, read_comment_body
-from bot.github.objects import GHOST, GitHubAccount, Pull, parse_shape, to_actor, to_instant
+from bot.github.objects import GitHubAccount, Pull, parse_shape, to_actor, to_instant
 from bot.github.port import Call, Outcome
 from bot.github.reconcile import read_date_header
 from bot.github.thumbs import GitHubReaction, build_reactions_call
@@ -38,6 +38,7 @@ from bot.record.observed import (
     LateCommandSkipReason,
     PermissionSeen,
 )
+from bot.record.snapshots import GHOST
 from bot.state.feature_tables.standing_back import KeptAnswer
 from bot.state.visibility import may_readers_know
 

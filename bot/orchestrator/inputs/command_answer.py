@@ -3,7 +3,16 @@
 from collections.abc import Callable, Iterable, Iterator
 
 from bot.basics.record import Record
-from bot.basics.vocabulary import OPERATOR_LOGIN, Duration, Instant, IssueId, Permission, RepoId, TextId, UserId
+from bot.basics.vocabulary import (
+    OPERATOR,
+    OPERATOR_LOGIN,
+    Duration,
+    Instant,
+    IssueId,
+    Permission,
+    RepoId,
+    TextId,
+)
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.catalogue import get_command_spec
 from bot.commands.command import Command
@@ -24,8 +33,6 @@ from bot.state.model import State
 from bot.state.visibility import may_name_repository, may_readers_know
 from bot.text.mentions import ItemMention
 
-OPERATOR = UserId(0)
-"""The user id of the person at the terminal of ecos's own machine, who has every right and no GitHub account."""
 DASHBOARD_OPERATOR = Actor(OPERATOR, OPERATOR_LOGIN)
 """The operator as a user of the dashboard, signed in with the key that the terminal printed."""
 

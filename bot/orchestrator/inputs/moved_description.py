@@ -8,7 +8,8 @@ from collections.abc import Iterator
 
 from bot.basics.vocabulary import IssueId, Permission
 from bot.record.fact import LinkEvidenceStated
-from bot.record.link import LinkMentionConfirmed, Origin
+from bot.record.link import Origin
+from bot.record.link_facts import LinkMentionConfirmed
 from bot.state.fold.transfers import move_link
 from bot.state.model import State, Statement
 

@@ -164,7 +164,7 @@ class Situation(Record):
         """Return a copy whose state has ``facts`` applied, as the fold will apply them once they are committed."""
         branch = self.known.create_branch()
         for fact in facts:
-            apply_fact(branch, fact, Index(self.known.applied_index + 1), self.now)
+            apply_fact(fact, branch, Index(self.known.applied_index + 1), self.now)
         return replace(self, known=branch)
 
 

@@ -6,13 +6,13 @@ Each command is answered once, and all commands of one text are answered in a si
 from collections.abc import Iterator, Sequence
 
 from bot.basics.record import replace
-from bot.basics.vocabulary import Permission, TextId
+from bot.basics.vocabulary import OPERATOR, Permission, TextId
 from bot.commands import command as syntax
 from bot.commands.catalogue import get_command_spec
 from bot.commands.command_spec import CommandGroup
 from bot.commands.parser import ParsedLine, parse_terminal_line
 from bot.orchestrator.inputs import correction, name_lookup, reply_limit
-from bot.orchestrator.inputs.command_answer import OPERATOR, CommandAnswer, Speaker, build_submitter_provenance
+from bot.orchestrator.inputs.command_answer import CommandAnswer, Speaker, build_submitter_provenance
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.incoming_text import get_inbound_source
 from bot.orchestrator.inputs.quoted_input import TERMINAL_LINE_ID, build_mistake_message

@@ -33,16 +33,8 @@ from bot.record.inbound import (
     RepositorySnapshot,
     TextRereadDue,
 )
-from bot.record.link import (
-    Evidence,
-    GuessedRelation,
-    Link,
-    LinkAddedByCommand,
-    LinkMentionConfirmed,
-    Origin,
-    Provenance,
-    RetainedLinkDataRestored,
-)
+from bot.record.link import Evidence, GuessedRelation, Link, Origin, Provenance
+from bot.record.link_facts import LinkAddedByCommand, LinkMentionConfirmed, RetainedLinkDataRestored
 from bot.record.text import Span
 from bot.state import keys
 from bot.state.events import get_item_state

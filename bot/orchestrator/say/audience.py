@@ -8,7 +8,7 @@ from collections.abc import Callable, Mapping, Sequence
 from copy import replace
 from dataclasses import dataclass, field
 from functools import cache, partial
-from typing import Any
+from typing import Any, Protocol, runtime_checkable
 
 from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import Instant, IssueId, ItemState, Language, Relation, RepoId, TextId
@@ -18,7 +18,6 @@ from bot.record.fact import PlanEntry
 from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Link
 from bot.record.message import Message
-from bot.record.session import SessionId
 from bot.state.cycles import SuccessorFunction, make_successor_function
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.feature_tables.silence import get_silence_end
@@ -278,14 +277,9 @@ def get_other_end(link: Link, item: IssueId) -> IssueId:
     return link.target if link.source == item else link.source
 
 
-@dataclass(frozen=True, slots=True)
-class MessageRenderer[AnyMessage: Message]:
-    """Says how one class of message is rendered as text, and what must be prepared first."""
+@runtime_checkable
+class SlowMessage(Protocol):
+    """A message that needs slow work, such as a search, before it is rendered."""
 
-    message: type[AnyMessage]
-    text: Callable[[AnyMessage, Audience], str]
-    """Renders the message for its audience."""
-    session: Callable[[AnyMessage], tuple[SessionId, Instant | None]] | None = None
-    """Returns the session to read before rendering, and the time as of which to read it."""
-    search: Callable[[AnyMessage, Audience], object] | None = None
-    """Does slow work for the message. It runs in a thread before the reply is written."""
+    def prepare(self, audience: Audience) -> object:
+        """Do that work and return its result. This runs in a thread before the reply is written."""

@@ -1,7 +1,6 @@
 """Finds whom a comment mentions when agents' work needs a person. Pure."""
 
-from bot.basics.vocabulary import IssueId, Visibility
-from bot.orchestrator.inputs.command_answer import OPERATOR
+from bot.basics.vocabulary import OPERATOR, IssueId, Visibility
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import PLAN_APPROVERS
 from bot.state.feature_tables.attempts import AGENT_RUNS

@@ -7,10 +7,11 @@ gap.
 
 from collections.abc import Callable, Iterable, Iterator
 from copy import replace
+from functools import singledispatch
 from typing import Any
 
 from bot.basics.record import get_field_values
-from bot.basics.registry import Registry, cache_until_registries_change
+from bot.basics.registry import Registry
 from bot.basics.vocabulary import DAY, IssueId, Language, Relation, Visibility
 from bot.commands.catalogue import find_command_spec, list_command_specs
 from bot.commands.command_spec import CommandSpec
@@ -19,9 +20,8 @@ from bot.github.writes.classify import MAX_REASON_LENGTH
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.reply_limit import MAX_REPLIES_PER_HOUR
 from bot.orchestrator.say import mermaid
-from bot.orchestrator.say.audience import Audience, MessageRenderer, get_other_end
+from bot.orchestrator.say.audience import Audience, get_other_end
 from bot.orchestrator.say.guesses import find_guessed_links
-from bot.orchestrator.say.log_text import hide_ghost_login
 from bot.orchestrator.say.name_suggestion import suggest_reference
 from bot.orchestrator.say.reverts import render_revert_notices
 from bot.orchestrator.say.suggestions import render_suggested_plans, render_waiting_count
@@ -39,6 +39,7 @@ from bot.orchestrator.say.wording import (
 from bot.record.comment import split_comment_id
 from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Link
+from bot.record.log_text import hide_ghost_login
 from bot.record.message import (
     GraphShown,
     HelpShown,
@@ -83,7 +84,7 @@ _MISTAKES_ABOUT_AN_ITEM = (
 
 def render_reply(messages: tuple[Message, ...], audience: Audience) -> str:
     """Render ``messages`` as one comment that answers all commands of one text."""
-    answers = [str(_render_message(message, audience)) for message in messages]
+    answers = [str(_render_if_visible(message, audience)) for message in messages]
     if len(messages) > 1:
         answers = [
             _name_refused_item(message, answer, audience) for message, answer in zip(messages, answers, strict=True)
@@ -113,17 +114,21 @@ def _get_wrong_words(mistake: MistakeNoted, audience: Audience) -> str | None:
     return text[mistake.words.start : mistake.words.end] if text and mistake.words else None
 
 
-def _render_message(message: Message, audience: Audience) -> str:
+def _render_if_visible(message: Message, audience: Audience) -> str:
     """Render one message. If an item in it is hidden by now, say instead that there is no such item."""
     items = () if message.omits_hidden_items else _find_items_in(message)
     if not all(map(audience.can_see_item, items)):
         return TEXTS[audience.language].no_such_item()  # it was hidden after the decision
-    return index_renderers_by_type()[type(message)].text(message, audience)
+    return render_message(message, audience)
 
 
-@cache_until_registries_change
-def index_renderers_by_type() -> dict[type[Message], MessageRenderer[Any]]:
-    return {row.message: row for row in MESSAGE_RENDERERS.rows}
+@singledispatch
+def render_message(message: Message, audience: Audience) -> str:
+    """Return the text of ``message``, by its method ``render``.
+
+    A message that cannot import what its text needs, such as one of ``bot.record``, registers a function here instead.
+    """
+    return message.render(audience)
 
 
 def _find_items_in(value: object) -> Iterator[IssueId]:
@@ -139,6 +144,7 @@ def _find_items_in(value: object) -> Iterator[IssueId]:
         yield from (item for element in get_field_values(value).values() for item in _find_items_in(element))
 
 
+@render_message.register
 def _render_help(message: HelpShown, audience: Audience) -> str:
     language = audience.language
     row = find_command_spec(message.topic) if message.topic else None
@@ -170,6 +176,7 @@ def _build_help_line(row: CommandSpec[Any], language: Language) -> dict[str, str
     }
 
 
+@render_message.register
 def _render_doctor(message: SetupReportShown, audience: Audience) -> str:
     item = message.item
     state = audience.state
@@ -222,6 +229,7 @@ def _render_missing_grants(lacks: MissingAppPermissions | None, audience: Audien
                 yield render_problem(missing=Markdown(", ").join(Markdown("`{}`").format(name) for name in missing))
 
 
+@render_message.register
 def _render_status(message: StatusShown, audience: Audience) -> str:
     item = message.item
     texts = TEXTS[audience.language]
@@ -379,6 +387,7 @@ def _render_unconfirmed_notice(item: IssueId, audience: Audience) -> str:
     return TEXTS[audience.language].unconfirmed(names=names, more=left_out) if others else ""
 
 
+@render_message.register
 def _render_graph(message: GraphShown, audience: Audience) -> str:
     item = message.item
     texts = TEXTS[audience.language]
@@ -391,6 +400,7 @@ def _render_graph(message: GraphShown, audience: Audience) -> str:
     return f"{drawing}\n\n{texts.left_out(count=left_out)}" if left_out > 0 else drawing
 
 
+@render_message.register
 def _render_why(message: LinkOriginsShown, audience: Audience) -> str:
     item = message.item
     texts = TEXTS[audience.language]
@@ -495,33 +505,35 @@ def _quote_proof(proof: Proof, audience: Audience) -> str:
     return quote_as_code(sentence, len(sentence))
 
 
-def _render_mistake(mistake: MistakeNoted, audience: Audience) -> str:
+@render_message.register
+def _render_mistake(message: MistakeNoted, audience: Audience) -> str:
     texts = TEXTS[audience.language]
-    if mistake.kind is MistakeKind.UNKNOWN_COMMAND and mistake.command in TERMINAL_ONLY_COMMANDS:
-        return texts.terminal_only(command=f"ecos {mistake.command}")
-    wrong_words = _get_wrong_words(mistake, audience)
-    if mistake.kind is MistakeKind.UNKNOWN_COMMAND and (wrong_words or "").lower() == "resume":
+    if message.kind is MistakeKind.UNKNOWN_COMMAND and message.command in TERMINAL_ONLY_COMMANDS:
+        return texts.terminal_only(command=f"ecos {message.command}")
+    wrong_words = _get_wrong_words(message, audience)
+    if message.kind is MistakeKind.UNKNOWN_COMMAND and (wrong_words or "").lower() == "resume":
         # It is English for going on, and French for a summary if it is typed without accents.
         return texts.resume_or_summary(prefix="/ecos" if audience.where else "ecos")
-    row = find_command_spec(mistake.command) if mistake.command else None
-    suggestion = mistake.suggestion
+    row = find_command_spec(message.command) if message.command else None
+    suggestion = message.suggestion
     if suggestion and audience.where is None:
         suggestion = suggestion.removeprefix("/")
     usage = row.usage if row else ""
-    if wrong_words and mistake.kind in (MistakeKind.BAD_REFERENCE, MistakeKind.NO_SUCH_ITEM):
+    if wrong_words and message.kind in (MistakeKind.BAD_REFERENCE, MistakeKind.NO_SUCH_ITEM):
         suggestion = suggestion or suggest_reference(wrong_words, audience)
     return texts.mistake(
-        kind=mistake.kind.value,
+        kind=message.kind.value,
         said=Markdown(quote_as_code(wrong_words)) if wrong_words is not None else "",
         hint=texts.did_you_mean(meant=suggestion) if suggestion else "",
         form=texts.form(usage=usage if audience.where else usage.removeprefix("/")),
-        command=mistake.command or "",
-        suggestion=mistake.suggestion or "",
+        command=message.command or "",
+        suggestion=message.suggestion or "",
         relations=Markdown(", ").join(Markdown("`{}`").format(word) for word in list_canonical_relation_words()),
         in_thread=audience.where is not None,
     )
 
 
+@render_message.register
 def _render_not_run(message: LateCommandSkipped, audience: Audience) -> str:
     item = message.item
     name = audience.render_item_link(item) if item is not None and audience.can_see_item(item) else ""
@@ -532,16 +544,8 @@ def _render_not_run(message: LateCommandSkipped, audience: Audience) -> str:
 
 WHY_EXPLAINERS = Registry[Callable[[IssueId, Audience], Iterable[str]]]()
 """The functions with which features add lines about an item to the answer of `/ecos why`."""
-MESSAGE_RENDERERS = Registry[MessageRenderer[Any]](
-    MessageRenderer(HelpShown, _render_help),
-    MessageRenderer(StatusShown, _render_status),
-    MessageRenderer(GraphShown, _render_graph),
-    MessageRenderer(LinkOriginsShown, _render_why),
-    MessageRenderer(SetupReportShown, _render_doctor),
-    MessageRenderer(
-        HourlyReplyLimitReached, lambda _, audience: TEXTS[audience.language].limit_reached(most=MAX_REPLIES_PER_HOUR)
-    ),
-    MessageRenderer(LateCommandSkipped, _render_not_run),
-    MessageRenderer(MistakeNoted, _render_mistake),
-)
-"""The renderers of all messages: those of the core, and those that features register."""
+
+
+@render_message.register
+def _render_hourly_reply_limit_reached(message: HourlyReplyLimitReached, audience: Audience) -> str:
+    return TEXTS[audience.language].limit_reached(most=MAX_REPLIES_PER_HOUR)

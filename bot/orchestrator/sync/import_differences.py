@@ -9,7 +9,7 @@ from bot.basics.errors import Outage
 from bot.basics.vocabulary import CommentId, Instant, IssueId, IssueRef, ItemState, RepoName
 from bot.github import listing
 from bot.github.comment import build_comment_call
-from bot.github.objects import GHOST, FetchedItem
+from bot.github.objects import FetchedItem
 from bot.github.port import GitHubAnswer, Outcome
 from bot.github.reader import (
     NotOffered,
@@ -24,6 +24,7 @@ from bot.record.comment import CommentKind, split_comment_id
 from bot.record.draft_keys import make_report_cause, read_draft_id
 from bot.record.inbound import CommentDeleted, ItemChange, ItemDeleted, ItemTransferred, ItemWritten
 from bot.record.link import Origin
+from bot.record.snapshots import GHOST
 from bot.record.text import Place
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.maintained_aspects import find_maintained_comment

@@ -11,7 +11,7 @@ from copy import replace
 from bot.basics.vocabulary import Instant, IssueId, IssueRef, ItemKind, Relation, RepoName
 from bot.github import listing
 from bot.github.native_relations import build_related_items_call, has_native_relation, read_related_items
-from bot.github.objects import GHOST, FetchedItem
+from bot.github.objects import FetchedItem
 from bot.github.reader import build_item_call, read_item
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.sync.import_differences import find_or_fetch_repository, is_item_at_ref
@@ -19,6 +19,7 @@ from bot.orchestrator.sync.repository_import import Batch, ImportedInbound, Repo
 from bot.record.import_pages import ListedRelation, RelationSummary
 from bot.record.inbound import RelationChanged, RepositorySnapshot
 from bot.record.link import Link
+from bot.record.snapshots import GHOST
 from bot.record.text import Place
 from bot.state.imports import SCANS
 from bot.state.model import Repository

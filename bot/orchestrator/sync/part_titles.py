@@ -8,6 +8,7 @@ from bot.orchestrator.say.audience import MAX_TASK_CHARS
 from bot.record.fact import PlanEntry
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
+from bot.record.log_text import LogFormatter
 from bot.record.payload import Received
 from bot.record.text import TextLookup
 from bot.state.feature_tables.plans import MATCHED_PARTS, PLAN_ENTRIES, PartMatches, list_gaps
@@ -25,6 +26,9 @@ class PartsCompared(FeatureInbound):
 
     item: IssueId
     matches: PartMatches
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"ecos compared the entries of {log.format_item(self.item)} with its parts"
 
 
 def collect_unnamed_part_titles(plan: IssueId, state: State) -> dict[IssueId, TextId]:

@@ -5,7 +5,6 @@ from collections.abc import Iterator, Mapping
 from bot.basics.record import Record
 from bot.basics.vocabulary import Term
 from bot.log.history import HistoryReader
-from bot.orchestrator.say.log_text import format_timestamp
 from bot.orchestrator.why.cause_history import CauseEvent, did_decision_take_effect, find_term_leader
 from bot.orchestrator.why.log_describer import LogDescriber
 from bot.record.action import make_action_id
@@ -14,6 +13,7 @@ from bot.record.detail import WriteOutcomeDetail
 from bot.record.entry import Entry
 from bot.record.group import ReplicaGroupChanged
 from bot.record.inbound import Inbound
+from bot.record.log_text import format_timestamp
 from bot.record.payload import (
     Attempting,
     ConfigFilesRead,
@@ -139,7 +139,7 @@ class CauseNarrator(Record):
             f"GitHub said: {line}"
             for line in describer.describe_observations(decided.observed, _find_inbound(cause_events))
         )
-        yield from (f"found: {describer.describe_fact(fact)}" for fact in decided.facts)
+        yield from (f"found: {fact.describe(describer)}" for fact in decided.facts)
         yield from (f"to do: {words} ({action})" for action, words in self._describe_actions(decided).items())
         if not decided.facts and not decided.actions:
             yield "nothing followed"
@@ -156,7 +156,7 @@ class CauseNarrator(Record):
         was_unneeded = done.already and not (done.refused and done.status)
         parts = [
             "it was so already" if was_unneeded else f"GitHub answered {done.status}",
-            *(self.say.describe_write_result(detail) for detail in done.details.get_all(WriteOutcomeDetail)),
+            *(detail.describe(self.say) for detail in done.details.get_all(WriteOutcomeDetail)),
             f"comment {done.comment}" if done.comment else "",
             f"made from entry {done.as_of}" if done.as_of else "",
             f"{done.twins_removed} late copies removed" if done.twins_removed else "",

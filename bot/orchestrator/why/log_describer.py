@@ -2,14 +2,13 @@
 
 from typing import assert_never
 
-from bot.basics.vocabulary import UserId
+from bot.basics.record import Record
+from bot.basics.vocabulary import IssueId, RepoId, TextId, UserId
 from bot.orchestrator.act.write_table import get_write_kind
 from bot.orchestrator.inputs.incoming_text import get_inbound_item, get_inbound_source
-from bot.orchestrator.say.log_text import LogFormatter, format_permission, hide_ghost_login
-from bot.orchestrator.why.descriptions import describe_record
+from bot.orchestrator.say.audience import Audience
 from bot.record.action import Action
-from bot.record.detail import WriteOutcomeDetail
-from bot.record.fact import Fact
+from bot.record.comment import describe_comment
 from bot.record.import_pages import PageListed
 from bot.record.inbound import (
     BackgroundWorkFailed,
@@ -35,14 +34,46 @@ from bot.record.inbound import (
     TerminalCommandSubmitted,
     TextRereadDue,
 )
-from bot.record.link import Origin
+from bot.record.link import Link, Origin
+from bot.record.log_text import format_permission, hide_ghost_login
 from bot.record.observed import DecisionObservations
+from bot.record.text import Span
 from bot.state.keys import parse_item_key
 from bot.text.escape import quote_as_code
 
 
-class LogDescriber(LogFormatter):
-    """Describes each inbound, fact and action of the log in one sentence."""
+class LogDescriber(Record):
+    """Describes each inbound and action of the log in one sentence, and is the ``LogFormatter`` for other records.
+
+    It uses the current names of repositories, and the texts of the side table.
+    """
+
+    audience: Audience
+
+    def format_item(self, item: IssueId) -> str:
+        repository = self.audience.state.repositories.get(item.repo)
+        name = repository.snapshot.name.name if repository else f"repository {item.repo} "
+        return f"{name}#{item.number}"
+
+    def format_repository(self, repo: RepoId) -> str:
+        repository = self.audience.state.repositories.get(repo)
+        return str(repository.snapshot.name) if repository else f"repository {repo}"
+
+    def format_origin(self, origin: Origin) -> str:
+        """Return a phrase that names the comment or the description at ``origin``."""
+        item = self.format_item(origin.item)
+        return f"{describe_comment(origin.comment)} of {item}" if origin.comment else f"the text of {item}"
+
+    def format_link(self, link: Link) -> str:
+        return f"{self.format_item(link.source)} {link.relation.value} {self.format_item(link.target)}"
+
+    def quote_text(self, text: TextId | None) -> str:
+        words = self.audience.words(text) if text else None
+        return quote_as_code(words) if words is not None else "(no text, or erased)"
+
+    def quote_span(self, span: Span) -> str:
+        words = self.audience.words(span.text)
+        return quote_as_code(words[span.start : span.end]) if words is not None else "(erased)"
 
     def describe_state_key(self, key: str) -> str:
         """Return the name of the item that a state key stands for, or the key itself if it is not that of an item."""
@@ -103,7 +134,7 @@ class LogDescriber(LogFormatter):
             case BackgroundWorkFailed(reason, item):
                 return f"{reason} at {self.format_item(item)}" if item else reason
             case FeatureInbound():
-                return describe_record(inbound, self)
+                return inbound.describe(self)
             case _:
                 assert_never(inbound)
 
@@ -150,12 +181,6 @@ class LogDescriber(LogFormatter):
             for observation in observed.items
         ]
         return rights + items
-
-    def describe_fact(self, fact: Fact) -> str:
-        return describe_record(fact, self)
-
-    def describe_write_result(self, ended: WriteOutcomeDetail) -> str:
-        return describe_record(ended, self)
 
     def describe_action(self, action: Action) -> str:
         return get_write_kind(action).describe(action, self)

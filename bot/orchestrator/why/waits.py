@@ -8,10 +8,10 @@ from bot.basics.vocabulary import Duration, Instant
 from bot.github.limits import LimitScope, describe_limit_wait
 from bot.log.history import HistoryReader
 from bot.orchestrator.runtime.recovery import get_entry_time
-from bot.orchestrator.say.log_text import format_timestamp
 from bot.orchestrator.why.bot_report import BotReport
 from bot.record import codec
 from bot.record.action import ActionId
+from bot.record.log_text import format_timestamp
 from bot.record.payload import Failed
 from bot.state.backlog import BacklogKind, InstallationBacklog, list_backlogs
 from bot.state.model import State

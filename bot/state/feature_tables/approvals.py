@@ -6,6 +6,7 @@
 from bot.basics.record import Record
 from bot.basics.vocabulary import Duration, Index, Instant, IssueId, RepoId, UserId
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.record.observed import STAND_IN_USER_ID
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.agents import is_registered_bot
@@ -52,6 +53,12 @@ class TextApproved(Fact):
 
     item: IssueId
     approval: AgentWorkApproval
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        APPROVALS.put(branch, self.item, self.approval, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{self.approval.by.login} approved the text of {log.format_item(self.item)} for agents"
 
 
 class BotEdit(Record):

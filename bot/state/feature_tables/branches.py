@@ -1,7 +1,8 @@
 """The table of the head and base branches of pull requests. ``features/pulls/branches`` writes it."""
 
-from bot.basics.vocabulary import IssueId, ItemState, RepoId
+from bot.basics.vocabulary import Index, Instant, IssueId, ItemState, RepoId
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.record.snapshots import Branches
 from bot.state.base_branches import is_side_branch
 from bot.state.model import State
@@ -18,6 +19,20 @@ class BranchesObserved(Fact):
     item: IssueId
     branches: Branches | None
     """The branches, or None once the pull request's change has left the side branches or it was closed unmerged."""
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if self.branches is None:
+            BRANCHES.drop(branch, self.item, index)
+        else:
+            BRANCHES.put(branch, self.item, self.branches, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        name = log.format_item(self.item)
+        branches = self.branches
+        if branches is None:
+            return f"{name} waits on no branch any more"
+        target = "another branch than the default one" if branches.base else "the default branch"
+        return f"{name} is {'merged' if branches.merged_at else 'to be merged'} into {target}"
 
 
 def find_base(pull: IssueId, state: State) -> str | None:

@@ -9,6 +9,7 @@ from enum import Enum, auto
 from bot.basics.vocabulary import FOREVER, Duration, Instant, IssueId, RepoId, TextId
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.record.snapshots import RunKind, RunSnapshot
 from bot.state.base_branches import is_side_branch
 from bot.state.check_judge import RECENT_PULLS_TO_SAMPLE, CheckOutcome, CheckReport, CheckResult, judge_checks
@@ -52,6 +53,14 @@ class RunObserved(Fact):
     """A pull request or, with the number 0, a repository."""
     run: RunSnapshot
 
+    def describe(self, log: LogFormatter) -> str:
+        run = self.run
+        location = log.format_item(self.item) if self.item.number else log.format_repository(self.item.repo)
+        name = f" {log.quote_text(run.name)}" if run.name else ""
+        outcome = _FAILURE_PHRASES[blame_failure(run)] if run.failed else "passed"
+        reason = f"; GitHub says {log.quote_text(run.why_unstarted)}" if run.why_unstarted else ""
+        return f"{run.kind}{name} {outcome} on {run.commit[:7]}, its newest run for {location}{reason}"
+
 
 @kind("workflow-stopped")
 class WorkflowStopped(FeatureInbound):
@@ -62,6 +71,9 @@ class WorkflowStopped(FeatureInbound):
     run: int
     """GitHub's id of the failed run on the default branch."""
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"the workflow of the run {self.run} no longer runs on the default branch"
+
 
 @kind("workflow-skips-pulls")
 class WorkflowSkipsPulls(FeatureInbound):
@@ -70,6 +82,9 @@ class WorkflowSkipsPulls(FeatureInbound):
     item: IssueId
     """The repository, with the number 0."""
     run: int
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"no pull request starts the workflow of the run {self.run}"
 
 
 def make_repository_item_id(repo: RepoId) -> IssueId:
@@ -211,3 +226,15 @@ def _find_cause_outside_work(run: RunSnapshot) -> CheckFailureCause:
     # Ids grow with the start of a run. Each attempt of a run tests the base as it was at that start.
     began_before_fix = run.id < fix.id
     return CheckFailureCause.BASE_FIXED if began_before_fix or run.at < fix.at else CheckFailureCause.WORK
+
+
+_FAILURE_PHRASES = {
+    CheckFailureCause.WORK: "failed",
+    CheckFailureCause.NOT_STARTED: "never started",
+    CheckFailureCause.BASE_FAILS: "failed as on the base",
+    CheckFailureCause.BASE_FIXED: "failed as on the base, which was fixed since,",
+    CheckFailureCause.BASE_PASSED: "failed as on the base, where it has passed since,",
+    CheckFailureCause.DEPENDENCY_UNMERGED: "failed while a dependency was unmerged",
+    CheckFailureCause.DEPENDENCY_MERGED: "failed before a dependency was merged",
+    CheckFailureCause.DOUBTED: "failed, but an agent found nothing to mend,",
+}

@@ -7,8 +7,9 @@ from collections.abc import Iterable
 from enum import StrEnum
 
 from bot.basics.record import Record
-from bot.basics.vocabulary import Instant, IssueId
+from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.record.snapshots import Actor
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -103,6 +104,9 @@ class ConsentGiven(Fact):
     """When they said so on GitHub. On the terminal and the dashboard, they allow what ecos has read."""
     is_for_tests: bool = False
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"{self.by.login} allowed {'tests' if self.is_for_tests else 'work'} on {log.format_item(self.item)}"
+
 
 @kind("request-noted")
 class RequestNoted(Fact):
@@ -110,6 +114,22 @@ class RequestNoted(Fact):
 
     item: IssueId
     request: WorkRequest
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        request = self.request
+        kept = []
+        for earlier in NOTED_REQUESTS.of(branch).get(self.item, ()):
+            # A label is there, and work goes on, because of whoever has asked for that last.
+            is_by_same = earlier.by.id == request.by.id or request.kind in (RequestKind.START, RequestKind.RESUME)
+            if (earlier.kind, earlier.item) != (request.kind, request.item) or not is_by_same:
+                kept.append(earlier)
+            elif earlier.at > request.at and earlier.head == request.head:
+                request = earlier
+        NOTED_REQUESTS.put(branch, self.item, (*kept, request), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        person = self.request.by.login or "an unknown account"
+        return f"work on {log.format_item(self.item)} involves a request of {person}: {self.request.kind}"
 
 
 NOTED_REQUESTS = FeatureTable("noted-requests", IssueId, tuple[WorkRequest, ...])

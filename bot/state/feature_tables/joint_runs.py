@@ -6,6 +6,7 @@
 from bot.basics.record import Record
 from bot.basics.vocabulary import FOREVER, Index, Instant, IssueId, ItemState
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.pull_tests import may_fail_for_old_pins
 from bot.state.model import State
@@ -51,6 +52,14 @@ class TogetherChosen(Fact):
     item: IssueId
     by: Actor
     together: bool
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        run = JOINT_RUNS.of(branch).get(self.item)
+        members = run.members if run else ()
+        JOINT_RUNS.put(branch, self.item, JointRun(self.by, members, not self.together), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the issues of {log.format_item(self.item)} run {'together' if self.together else 'apart'}"
 
 
 JOINT_RUNS = FeatureTable("joint-runs", IssueId, JointRun)

@@ -13,6 +13,7 @@ from bot.basics.vocabulary import DraftId, Index, Instant, IssueId, TextId
 from bot.record.fact import PlanEntriesParsed, PlanEntry, PlanOrdering
 from bot.record.kind import Fact, kind
 from bot.record.link import Provenance
+from bot.record.log_text import LogFormatter, format_provenance
 from bot.record.text import Span
 from bot.state.model import State
 from bot.state.tables import FeatureTable, prefer_new_item_row
@@ -221,6 +222,12 @@ class GapsChanged(Fact):
     text: TextId | None
     gaps: tuple[PlanEntry, ...]
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        store_gaps(branch, self.item, self.text, self.gaps, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"approved gaps of {log.format_item(self.item)}: {len(self.gaps)}"
+
 
 @kind("passages-answered")
 class PassagesAnswered(Fact):
@@ -228,6 +235,21 @@ class PassagesAnswered(Fact):
 
     item: IssueId
     answers: tuple[PassageWork, ...]
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        rows = {(row.passage, row.item): row for row in PASSAGE_WORK.of(branch).get(self.item, ())}
+        for answer in self.answers:
+            # Undoing a later approval leaves the link, so it must leave the answer too.
+            earlier = rows.get((answer.passage, answer.item))
+            rows[answer.passage, answer.item] = (
+                replace(answer, draft=earlier.draft) if earlier and answer.draft else answer
+            )
+        PASSAGE_WORK.put(branch, self.item, tuple(rows.values()), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"work for passages of {log.format_item(self.item)}: " + ", ".join(
+            dict.fromkeys(log.format_item(answer.item) for answer in self.answers)
+        )
 
 
 @kind("tracking-changed")
@@ -237,3 +259,14 @@ class TrackingChanged(Fact):
     item: IssueId
     tracked: bool
     provenance: Provenance
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if self.tracked:
+            TRACKED_MASTERS.put(branch, self.item, True, index)
+            TRACKING_TIMES.put(branch, self.item, now, None)
+        else:
+            TRACKED_MASTERS.drop(branch, self.item, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        role = "a master issue" if self.tracked else "an ordinary issue again"
+        return f"{format_provenance(self.provenance)} made {log.format_item(self.item)} {role}"

@@ -3,9 +3,10 @@
 from enum import StrEnum
 
 from bot.basics.record import Record
-from bot.basics.vocabulary import DraftId, Instant, IssueId, RepoId, TextId
+from bot.basics.vocabulary import DraftId, Index, Instant, IssueId, RepoId, TextId
 from bot.record.draft import CrewFault
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.record.snapshots import Actor
 from bot.record.text import Span
 from bot.state.feature_tables.run_requests import RunRequest
@@ -81,6 +82,14 @@ class WishNoted(Fact):
     item: IssueId
     key: str
     wish: Wish | None
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        by_key: dict[str, Wish | None] = {wish.key: wish for wish in list_wishes(self.item, branch)}
+        by_key[self.key] = self.wish
+        WISHES.put(branch, self.item, tuple(filter(None, by_key.values())), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"a wish for {log.format_item(self.item)}: {self.wish.stage if self.wish else 'forgotten'}"
 
 
 def list_wishes(plan: IssueId, state: State) -> tuple[Wish, ...]:

@@ -242,11 +242,10 @@ def _apply_facts_and_actions(branch: State, decided: Decided | PartialDecision[A
     that was ahead is corrected.
     """
     now = decided.observed.at
-    fact_folds = facts.get_folds_by_fact_type()
     branch.app = decided.observed.app
     for fact in decided.facts:
         erasing.schedule_erasure_for_fact(branch, fact, decided.cause, index)
-        fact_folds[type(fact)](branch, fact, index, now)
+        facts.apply_fact(fact, branch, index, now)
     if decided.actions:
         outbox.enqueue(branch, decided.cause, decided.actions, index, now)
 

@@ -1,13 +1,8 @@
-"""Defines how each type of fact changes the state, with one row of ``FOLDS`` for each.
+"""Applies facts to the state, and has the folds of the core's facts, which are declared below the state."""
 
-The facts of a feature have their rows in that feature's folder.
-"""
+from functools import singledispatch
 
-from collections.abc import Callable
-from typing import Any
-
-from bot.basics.record import Record, replace
-from bot.basics.registry import Registry, cache_until_registries_change
+from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId, ItemState
 from bot.record.fact import (
     CommandSetOrUndidSomething,
@@ -28,7 +23,12 @@ from bot.record.fact import (
     RepositoryRemoved,
     TerminalCommandAnswered,
 )
-from bot.record.link import LinkAddedByCommand, LinkDeclinedByCommand, LinkMentionConfirmed, RetainedLinkDataRestored
+from bot.record.link_facts import (
+    LinkAddedByCommand,
+    LinkDeclinedByCommand,
+    LinkMentionConfirmed,
+    RetainedLinkDataRestored,
+)
 from bot.state import deliveries, graph, imports, keys, reachability, tables
 from bot.state.feature_tables import commands_run, last_commands, plans
 from bot.state.feature_tables.approvals import DescriptionEdit, record_description_edit
@@ -43,30 +43,18 @@ MAX_FORMER_LOGINS = 8
 """How many former logins of an account are kept."""
 
 
-class FactFold[FactT: Fact](Record):
-    """The registration of the function that applies one type of fact to the state."""
+@singledispatch
+def apply_fact(fact: Fact, branch: State, index: Index, now: Instant) -> None:
+    """Apply ``fact`` to ``branch``, by its method ``fold``. ``index`` and ``now`` are the log index and the time of
+    the decision that found it.
 
-    fact: type[FactT]
-    write: Callable[[State, FactT, Index, Instant], None]
-    """The function that applies a fact to a branch of the state. It gets the log index and time of the fact's
-    decision.
+    A fact that cannot import what it changes, such as one of ``bot.record``, registers a function here instead.
     """
+    fact.fold(branch, index, now)
 
 
-def apply_fact(branch: State, fact: Fact, index: Index, now: Instant) -> None:
-    """Apply ``fact`` to ``branch``. ``index`` and ``now`` are the log index and the time of the decision that
-    found it.
-    """
-    get_folds_by_fact_type()[type(fact)](branch, fact, index, now)
-
-
-@cache_until_registries_change
-def get_folds_by_fact_type() -> dict[type[Fact], Callable[[State, Any, Index, Instant], None]]:
-    """Return, for each type of fact, the function that applies it to the state."""
-    return {row.fact: row.write for row in FOLDS.rows}
-
-
-def _store_installation(branch: State, fact: InstallationObserved, index: Index, now: Instant) -> None:
+@apply_fact.register
+def _store_installation(fact: InstallationObserved, branch: State, index: Index, now: Instant) -> None:
     """Store the account of an installation. If its suspension has ended, import what changed during it."""
     previous = branch.installations.get(fact.installation)
     former_logins: tuple[str, ...] = ()
@@ -87,7 +75,8 @@ def _store_installation(branch: State, fact: InstallationObserved, index: Index,
     graph.bump_version(branch, keys.REPOSITORIES, index)
 
 
-def _store_item(branch: State, fact: ItemObserved, index: Index, now: Instant) -> None:
+@apply_fact.register
+def _store_item(fact: ItemObserved, branch: State, index: Index, now: Instant) -> None:
     """Store the newest snapshot of an item, and record when its state, title or body changed."""
     item = fact.item
     previous = branch.items.get(item.id)
@@ -107,13 +96,15 @@ def _store_item(branch: State, fact: ItemObserved, index: Index, now: Instant) -
     graph.bump_item_version(branch, item.id, index)
 
 
-def _store_head_commit(branch: State, fact: PullHeadObserved, index: Index, now: Instant) -> None:
+@apply_fact.register
+def _store_head_commit(fact: PullHeadObserved, branch: State, index: Index, now: Instant) -> None:
     branch.head_commits = branch.head_commits.set(fact.item, fact.commit)
     branch.head_reported_at = branch.head_reported_at.set(fact.item, fact.at)
     graph.bump_item_version(branch, fact.item, index)
 
 
-def _remove_item(branch: State, fact: ItemRemoved, index: Index, now: Instant) -> None:
+@apply_fact.register
+def _remove_item(fact: ItemRemoved, branch: State, index: Index, now: Instant) -> None:
     """Remove a deleted or transferred item. For a transfer, first move its data to the new item, as the fact says."""
     if fact.moved_to is not None and fact.followed:
         transfers.follow_transfer(branch, fact.item, fact.moved_to, index)
@@ -125,11 +116,12 @@ def _remove_item(branch: State, fact: ItemRemoved, index: Index, now: Instant) -
     graph.remove_item(branch, fact.item, index)
 
 
-def _store_repository(branch: State, observed: RepositoryObserved, index: Index, now: Instant) -> None:
+@apply_fact.register
+def _store_repository(fact: RepositoryObserved, branch: State, index: Index, now: Instant) -> None:
     """Store the newest snapshot and name of a repository, and start or end its import if its installation changed."""
-    repository = observed.repository
-    installation = observed.installation
-    repository_history.assign_repository_name(branch, repository, observed.former)
+    repository = fact.repository
+    installation = fact.installation
+    repository_history.assign_repository_name(branch, repository, fact.former)
     previous = branch.repositories.get(repository.id)
     if installation is None:
         imports.end_import(branch, repository.id)
@@ -149,23 +141,25 @@ def _store_repository(branch: State, observed: RepositoryObserved, index: Index,
     graph.bump_version(branch, keys.REPOSITORIES, index)
 
 
-def _remove_repository(branch: State, removed: RepositoryRemoved, index: Index, now: Instant) -> None:
+@apply_fact.register
+def _remove_repository(fact: RepositoryRemoved, branch: State, index: Index, now: Instant) -> None:
     """Remove a repository and its items. If it may return, retain its names and the effects of commands on
     its links.
     """
-    repo = removed.repo
+    repo = fact.repo
     branch.removed_repos = branch.removed_repos.set(repo, index)
     imports.end_import(branch, repo)
     imports.SCANS.discard(branch, repo)
     imports.LONG_IMPORT_ENDS.discard(branch, repo)
-    if removed.returns:
+    if fact.returns:
         repository_history.retain_repository_data(branch, repo)
     else:
         repository_history.discard_repository_data(branch, repo)
     graph.remove_repository(branch, repo, index)
 
 
-def _finish_import(branch: State, fact: RepositoryImportCompleted, index: Index, now: Instant) -> None:
+@apply_fact.register
+def _finish_import(fact: RepositoryImportCompleted, branch: State, index: Index, now: Instant) -> None:
     """End the import of a repository, unless another import has begun there since."""
     if branch.imports.get(fact.repo) == fact.since:
         if imports.is_reading_history(branch, fact.repo):
@@ -175,7 +169,8 @@ def _finish_import(branch: State, fact: RepositoryImportCompleted, index: Index,
             imports.SCANS.discard(branch, fact.repo)
 
 
-def _remove_installation(branch: State, fact: InstallationRemoved, index: Index, now: Instant) -> None:
+@apply_fact.register
+def _remove_installation(fact: InstallationRemoved, branch: State, index: Index, now: Instant) -> None:
     """Remove an installation. Its repositories stay in the state, marked as having left the App."""
     installation = fact.installation
     if not imports.is_scan_installation(installation):
@@ -192,7 +187,8 @@ def _remove_installation(branch: State, fact: InstallationRemoved, index: Index,
     graph.bump_version(branch, keys.REPOSITORIES, index)
 
 
-def _store_statement(branch: State, fact: LinkEvidenceStated, index: Index, now: Instant) -> None:
+@apply_fact.register
+def _store_statement(fact: LinkEvidenceStated, branch: State, index: Index, now: Instant) -> None:
     """Store what one text says about links, replacing what it said before."""
     statement = Statement(
         text=fact.text,
@@ -207,12 +203,14 @@ def _store_statement(branch: State, fact: LinkEvidenceStated, index: Index, now:
     graph.replace_statement(branch, fact.origin, statement, index)
 
 
-def _declare_link(branch: State, fact: LinkAddedByCommand, index: Index, now: Instant) -> None:
+@apply_fact.register
+def _declare_link(fact: LinkAddedByCommand, branch: State, index: Index, now: Instant) -> None:
     declaration = Declaration(fact.provenance, fact.origin, fact.at, fact.draft)
     graph.declare_link(branch, fact.link, declaration, index)
 
 
-def _decline_link(branch: State, fact: LinkDeclinedByCommand, index: Index, now: Instant) -> None:
+@apply_fact.register
+def _decline_link(fact: LinkDeclinedByCommand, branch: State, index: Index, now: Instant) -> None:
     """Record that a command removed a link. The log says who did it, and the state only needs to know that
     somebody did.
     """
@@ -223,11 +221,13 @@ def _decline_link(branch: State, fact: LinkDeclinedByCommand, index: Index, now:
     record_unlinking(branch, fact.link, index)
 
 
-def _vouch_for_link(branch: State, fact: LinkMentionConfirmed, index: Index, now: Instant) -> None:
+@apply_fact.register
+def _vouch_for_link(fact: LinkMentionConfirmed, branch: State, index: Index, now: Instant) -> None:
     graph.vouch_for_link(branch, fact.link, Vouch(fact.provenance, fact.texts), index)
 
 
-def _record_handled_commands(branch: State, fact: CommandsHandled, index: Index, now: Instant) -> None:
+@apply_fact.register
+def _record_handled_commands(fact: CommandsHandled, branch: State, index: Index, now: Instant) -> None:
     """Store which commands of a comment are mistakes, and bump the item's version, to which later log entries refer."""
     item = fact.origin.item
     comment = fact.origin.comment
@@ -258,32 +258,40 @@ def _make_replies_permanent(branch: State, item: IssueId, forgotten: tuple[Mista
         branch.posted_replies = branch.posted_replies.set(item, tuple(replies))
 
 
-def _ignore_fact(branch: State, fact: Fact, index: Index, now: Instant) -> None:
+@apply_fact.register
+def _fold_repository_access_changed(fact: RepositoryAccessChanged, branch: State, index: Index, now: Instant) -> None:
+    reachability.apply_reach_change(branch, fact, index, now)
+
+
+@apply_fact.register
+def _fold_item_body_text_seen(fact: ItemBodyTextSeen, branch: State, index: Index, now: Instant) -> None:
+    graph.record_body_edit(branch, fact, index)
+
+
+@apply_fact.register
+def _fold_plan_entries_parsed(fact: PlanEntriesParsed, branch: State, index: Index, now: Instant) -> None:
+    plans.store_plan_entries(branch, fact, index)
+
+
+@apply_fact.register
+def _fold_retained_link_data_restored(
+    fact: RetainedLinkDataRestored, branch: State, index: Index, now: Instant
+) -> None:
+    repository_history.restore_retained_link(branch, fact.link, index)
+
+
+@apply_fact.register
+def _fold_command_set_or_undid_something(
+    fact: CommandSetOrUndidSomething, branch: State, index: Index, now: Instant
+) -> None:
+    last_commands.record_last_command(branch, fact, index, now)
+
+
+@apply_fact.register
+def _fold_terminal_command_answered(fact: TerminalCommandAnswered, branch: State, index: Index, now: Instant) -> None:
     """Leave the state unchanged. The fact is only kept in the log, for ``ecos why`` and the terminal."""
 
 
-FOLDS = Registry[FactFold[Any]](
-    FactFold(InstallationObserved, _store_installation),
-    FactFold(InstallationRemoved, _remove_installation),
-    FactFold(RepositoryObserved, _store_repository),
-    FactFold(RepositoryRemoved, _remove_repository),
-    FactFold(RepositoryAccessChanged, reachability.apply_reach_change),
-    FactFold(RepositoryImportCompleted, _finish_import),
-    FactFold(ItemObserved, _store_item),
-    FactFold(PullHeadObserved, _store_head_commit),
-    FactFold(ItemBodyTextSeen, lambda branch, fact, index, now: graph.record_body_edit(branch, fact, index)),
-    FactFold(ItemRemoved, _remove_item),
-    FactFold(LinkEvidenceStated, _store_statement),
-    FactFold(PlanEntriesParsed, lambda branch, fact, index, now: plans.store_plan_entries(branch, fact, index)),
-    FactFold(LinkAddedByCommand, _declare_link),
-    FactFold(LinkDeclinedByCommand, _decline_link),
-    FactFold(LinkMentionConfirmed, _vouch_for_link),
-    FactFold(
-        RetainedLinkDataRestored,
-        lambda branch, fact, index, now: repository_history.restore_retained_link(branch, fact.link, index),
-    ),
-    FactFold(CommandsHandled, _record_handled_commands),
-    FactFold(CommandSetOrUndidSomething, last_commands.record_last_command),
-    FactFold(TerminalCommandAnswered, _ignore_fact),
-    FactFold(ReplyWithheld, _ignore_fact),
-)
+@apply_fact.register
+def _fold_reply_withheld(fact: ReplyWithheld, branch: State, index: Index, now: Instant) -> None:
+    """Leave the state unchanged. The fact is only kept in the log, for ``ecos why`` and the terminal."""

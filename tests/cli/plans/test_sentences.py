@@ -3,7 +3,7 @@
 import pytest
 
 from bot.basics.vocabulary import IssueId, RepoId
-from bot.features.plans.drafts.facts import LINK_THEORY_ASPECT
+from bot.features.plans.drafts.details import LINK_THEORY_ASPECT
 from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.why.log_describer import LogDescriber

@@ -5,7 +5,7 @@ concurrency limit.
 from collections.abc import Iterator
 
 from bot.basics.vocabulary import CommentId, Instant, Term
-from bot.features.plans.drafts.facts import LINK_THEORY_ASPECT, SECTION_ASPECTS
+from bot.features.plans.drafts.details import LINK_THEORY_ASPECT, SECTION_ASPECTS
 from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
 from bot.orchestrator.act.action_queue import ActionQueue
 from bot.orchestrator.act.write_table import get_write_kind

@@ -1,7 +1,7 @@
 import pytest
 
 from bot.basics.vocabulary import CommentId, Index, InstallationId, Instant, IssueId, Relation, RepoId, TextId, UserId
-from bot.features.plans.drafts.facts import LINK_THEORY_ASPECT
+from bot.features.plans.drafts.details import LINK_THEORY_ASPECT
 from bot.features.plans.native.facts import MirrorLink
 from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
 from bot.github.writes.task import EarlierAttempts, WriteTask

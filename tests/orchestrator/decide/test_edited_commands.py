@@ -5,7 +5,7 @@ import pytest
 from bot.basics.vocabulary import CommentId, RepoName
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Webhook
-from bot.record.link import LinkAddedByCommand
+from bot.record.link_facts import LinkAddedByCommand
 from bot.record.payload import Decided
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 

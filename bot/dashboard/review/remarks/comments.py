@@ -17,7 +17,8 @@ from bot.dashboard.threads import SharedTasks
 from bot.features.agents.tools.answering import MAX_ANSWER_LENGTH
 from bot.github.feedback import FeedbackReader, LineComment
 from bot.github.files.patch_lines import MAX_CODE_LENGTH, list_patch_lines
-from bot.github.objects import GHOST, to_actor, to_instant
+from bot.github.objects import to_actor, to_instant
+from bot.record.snapshots import GHOST
 from bot.state.feature_tables.replies import list_standing_replies
 from bot.state.model import State
 from bot.text.escape import unescape_github_text

@@ -13,7 +13,7 @@ from bot.orchestrator.inputs.command_answer import (
     build_claim_holder,
 )
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.audience import Audience
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.observed import LateCommandSkipReason
@@ -32,6 +32,10 @@ class ApproveText(Command):
 class ApprovalConfirmed(Message):
     """The reply which confirms that the title and body of the thread's item are approved."""
 
+    def render(self, audience: Audience) -> str:
+        rules = audience.state.policy.agent_rules
+        return TEXTS[audience.language].confirmed(label=rules.label, runner_label=rules.runner_label)
+
 
 @kind("approval-refused")
 class ApprovalRefused(Message):
@@ -40,6 +44,11 @@ class ApprovalRefused(Message):
     failed: ClassVar[bool] = True
 
     by_agent: bool = False
+
+    def render(self, audience: Audience) -> str:
+        return TEXTS[audience.language].refused(
+            by_agent=self.by_agent, minutes=MIN_TIME_FROM_EDIT_TO_APPROVAL // 60_000
+        )
 
 
 def decide_approval(item: IssueId, approval: AgentWorkApproval, state: State) -> TextApproved | ApprovalRefused:
@@ -62,15 +71,6 @@ def _handle_approve_text(command: ApproveText, speaker: Speaker, situation: Situ
     return CommandAnswer(ApprovalConfirmed(), (outcome, speaker.give_consent(item)))
 
 
-def _render_approval_confirmed(message: ApprovalConfirmed, audience: Audience) -> str:
-    rules = audience.state.policy.agent_rules
-    return TEXTS[audience.language].confirmed(label=rules.label, runner_label=rules.runner_label)
-
-
-def _render_approval_refused(message: ApprovalRefused, audience: Audience) -> str:
-    return TEXTS[audience.language].refused(by_agent=message.by_agent, minutes=MIN_TIME_FROM_EDIT_TO_APPROVAL // 60_000)
-
-
 COMMAND_SPEC = CommandSpec(
     value=ApproveText,
     opens_gate=True,
@@ -86,8 +86,4 @@ COMMAND_SPEC = CommandSpec(
 )
 COMMAND_HANDLER = CommandHandler(
     ApproveText, _handle_approve_text, subject=lambda _: CommandSubject((None,), (LateCommandSkipReason.EDITED,))
-)
-MESSAGE_RENDERERS = (
-    MessageRenderer(ApprovalConfirmed, _render_approval_confirmed),
-    MessageRenderer(ApprovalRefused, _render_approval_refused),
 )

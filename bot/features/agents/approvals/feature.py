@@ -1,16 +1,13 @@
 """Registers the command, facts, tables and rules of approvals with the core."""
 
-from bot.features.agents.approvals import commands, facts, rules
+from bot.features.agents.approvals import commands, rules
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.approvals import APPROVALS, BOT_EDITS, EDITS
 
 APPROVING = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
-    folds=facts.FOLDS,
     tables=(EDITS, APPROVALS, BOT_EDITS),
-    message_renderers=commands.MESSAGE_RENDERERS,
-    log_descriptions=facts.LOG_DESCRIPTIONS,
     rules=(rules.record_text_edit, rules.approve_by_label),
     decision_inputs=(rules.NEEDS,),
 )

@@ -5,7 +5,7 @@ from copy import replace
 from functools import partial
 
 from bot.basics.errors import Outage
-from bot.basics.vocabulary import Permission, RepoId
+from bot.basics.vocabulary import OPERATOR, Permission, RepoId
 from bot.features.agents.batches.approval import is_script_name, resolve_source
 from bot.features.agents.batches.survey import Survey
 from bot.features.agents.batches.surveying import make_survey
@@ -14,7 +14,6 @@ from bot.features.agents.proposals.repositories import list_given_repositories
 from bot.features.plans.drafts.table import Draft
 from bot.features.plans.drafts.writers.draft_writer import NoDraft, build_item_audience
 from bot.github import reader
-from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault

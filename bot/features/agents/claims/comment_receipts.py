@@ -4,14 +4,13 @@ from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription
 from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.state.feature_tables.attempts import MAX_ATTEMPTS_KEPT
 from bot.state.feature_tables.comment_receipts import COMMENT_RECEIPTS, CommentReceipt
 from bot.state.feature_tables.consent import RequestNoted, WorkRequest
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 
 
@@ -24,6 +23,9 @@ class CommentsFetched(FeatureInbound):
     requests: tuple[WorkRequest, ...] = ()
     """Who has written the comments, as far as that is new."""
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"a runner read the comments for {log.format_item(self.item)}"
+
 
 @kind("comments-handed")
 class CommentsHanded(Fact):
@@ -31,6 +33,13 @@ class CommentsHanded(Fact):
 
     item: IssueId
     receipt: CommentReceipt
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        others = (old for old in COMMENT_RECEIPTS.of(branch).get(self.item, ()) if old.token != self.receipt.token)
+        COMMENT_RECEIPTS.put(branch, self.item, (*others, self.receipt)[-MAX_ATTEMPTS_KEPT:], index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"comments in the prompt for {log.format_item(self.item)}: {len(self.receipt.versions)}"
 
 
 def _decide_receipt(inbound: Inbound, situation: Situation) -> Decision:
@@ -43,22 +52,7 @@ def _decide_receipt(inbound: Inbound, situation: Situation) -> Decision:
     return Decision(tuple(facts))
 
 
-def _fold_comments_handed(branch: State, fact: CommentsHanded, index: Index, now: Instant) -> None:
-    others = (old for old in COMMENT_RECEIPTS.of(branch).get(fact.item, ()) if old.token != fact.receipt.token)
-    COMMENT_RECEIPTS.put(branch, fact.item, (*others, fact.receipt)[-MAX_ATTEMPTS_KEPT:], index)
-
-
 RECEIPTS = Feature(
-    folds=(FactFold(CommentsHanded, _fold_comments_handed),),
     tables=(COMMENT_RECEIPTS,),
     rules=(_decide_receipt,),
-    log_descriptions=(
-        LogDescription(
-            CommentsFetched, lambda call, log: f"a runner read the comments for {log.format_item(call.item)}"
-        ),
-        LogDescription(
-            CommentsHanded,
-            lambda fact, log: f"comments in the prompt for {log.format_item(fact.item)}: {len(fact.receipt.versions)}",
-        ),
-    ),
 )

@@ -10,6 +10,7 @@ from bot.features.agents.claims.offers import OFFERS
 from bot.features.agents.claims.paths import CLAIMED_PATHS
 from bot.record.kind import Fact, kind
 from bot.record.link import Origin
+from bot.record.log_text import LogFormatter
 from bot.record.policy import Agent
 from bot.state import repo_settings
 from bot.state.feature_tables.activity import record_freeing
@@ -29,7 +30,6 @@ from bot.state.feature_tables.claims import (
 )
 from bot.state.feature_tables.holds import QUESTIONS, RELEASES, AgentQuestion
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, lacks_required_label
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.text.skills import hash_label_as_skill
@@ -76,6 +76,23 @@ class ItemClaimed(Fact):
     token: Index | None = None
     """The token of the expired claim that this one resumes, or ``None`` for a new claim."""
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        resumed = EXPIRED_CLAIMS.of(branch).get(self.item) if self.token else None
+        began = resumed.began if resumed else now
+        claim = Claim(self.holder, self.token or index, self.lasting, now, began=began)
+        CLAIMS.put(branch, self.item, claim, index)
+        EXPIRED_CLAIMS.discard(branch, self.item)
+        OFFERS.drop(branch, self.item, index)
+        settle_last_question(branch, self.item, index)
+        if self.holder.agent:
+            _forget_giving_back(branch, self.item, self.holder.agent, index)
+            note_new_claim(branch, self.holder.agent, index)
+        else:
+            _set_assignment_ownership(branch, self.item, self.holder, True, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{self.holder} claimed {log.format_item(self.item)}"
+
 
 @kind("claim-renewed")
 class ClaimRenewed(Fact):
@@ -83,6 +100,16 @@ class ClaimRenewed(Fact):
 
     item: IssueId
     lasting: Duration | None = None
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if claim := CLAIMS.of(branch).get(self.item):
+            stage = ClaimStage.CLAIMED if claim.stage is ClaimStage.ENDING else claim.stage
+            renewed = replace(claim, lasting=self.lasting or claim.lasting, seen=now, stage=stage)
+            renewed = replace(renewed, extra=Duration(0), extended_at=Instant(0))
+            CLAIMS.put(branch, self.item, renewed, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the claim of {log.format_item(self.item)} is renewed"
 
 
 @kind("claim-extended")
@@ -95,6 +122,14 @@ class ClaimExtended(Fact):
     upto: Instant
     """The time up to which ecos's absence has now been compensated."""
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if claim := CLAIMS.of(branch).get(self.item):
+            extended = replace(claim, extra=Duration(claim.extra + self.by), extended_at=self.upto)
+            CLAIMS.put(branch, self.item, extended, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the claim of {log.format_item(self.item)} lasts {self.by // 60_000} min longer"
+
 
 @kind("claim-staged")
 class ClaimStaged(Fact):
@@ -105,6 +140,14 @@ class ClaimStaged(Fact):
     pull: IssueId | None = None
     how: TextId | None = None
     """The note of ``done``, for the comment that follows the closing of the issue."""
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if claim := CLAIMS.of(branch).get(self.item):
+            staged = replace(claim, stage=self.stage, pull=self.pull, how=self.how)
+            CLAIMS.put(branch, self.item, staged, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the claim of {log.format_item(self.item)} is {self.stage}"
 
 
 @kind("claim-ended")
@@ -121,6 +164,33 @@ class ClaimEnded(Fact):
         """Whether the holder gave up on the issue: it released the claim although the issue waits for nothing."""
         return self.end is End.RELEASED and not self.waits
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        claim = CLAIMS.of(branch).get(self.item)
+        if (
+            claim
+            and self.end in (End.ASSIGNED, End.CLOSED)
+            and claim.holder.login in get_stored_marks(self.item, branch).marks.assignees
+            and not claim.holder.agent
+        ):
+            # A person who gets help from another assignee, or has finished, stays assigned.
+            _set_assignment_ownership(branch, self.item, claim.holder, False, index)
+        CLAIMS.drop(branch, self.item, index)
+        CLAIMED_PATHS.discard(branch, self.item)
+        if claim:
+            record_freeing(branch, self.item, now)
+        if claim and self.end is End.EXPIRED:
+            EXPIRED_CLAIMS.put(branch, self.item, claim, index)
+        if self.end is End.EXPIRED:
+            EXPIRED_CLAIM_COUNTS.put(branch, self.item, EXPIRED_CLAIM_COUNTS.of(branch).get(self.item, 0) + 1, index)
+        if self.given_back and claim and claim.holder.agent and claim.holder != TERMINAL_HOLDER:
+            agents = (*GIVEN_BACK_BY.of(branch).get(self.item, ()), claim.holder.agent)
+            GIVEN_BACK_BY.put(branch, self.item, agents, index)
+            if branch.policy.agent_rules.max_releases:
+                RELEASES.put(branch, self.item, (*RELEASES.of(branch).get(self.item, ()), now), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the claim of {log.format_item(self.item)} ended: {self.end}"
+
 
 @kind("lapses-cleared")
 class LapsesCleared(Fact):
@@ -128,12 +198,30 @@ class LapsesCleared(Fact):
 
     item: IssueId
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if has_lapses(self.item, branch):
+            record_freeing(branch, self.item, now)
+        EXPIRED_CLAIM_COUNTS.drop(branch, self.item, index)
+        RELEASES.drop(branch, self.item, index)
+        GIVEN_BACK_BY.drop(branch, self.item, index)
+        EXPIRED_CLAIMS.discard(branch, self.item)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"a person looked at {log.format_item(self.item)}"
+
 
 @kind("note-added")
 class NoteAdded(Fact):
     item: IssueId
     by: ClaimHolder
     text: TextId
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        notes = (*NOTES.of(branch).get(self.item, ()), WorkerNote(self.by, now, self.text))
+        NOTES.put(branch, self.item, notes, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{self.by} noted {log.quote_text(self.text)}"
 
 
 @kind("notes-copied")
@@ -147,6 +235,20 @@ class NotesCopied(Fact):
     texts: tuple[tuple[TextId, TextId], ...]
     """The id of each old text, paired with the id of its copy."""
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        copies = dict(self.texts)
+        notes = NOTES.of(branch).get(self.item, ())
+        copied = tuple(replace(note, text=copies.get(note.text, note.text)) for note in notes)
+        if copied:
+            NOTES.put(branch, self.item, copied, index)
+        if questions := QUESTIONS.of(branch).get(self.item):
+            QUESTIONS.put(
+                branch, self.item, tuple(_replace_question_texts(question, copies) for question in questions), index
+            )
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the notes of {log.format_item(self.item)} moved with it"
+
 
 @kind("holder-addressed")
 class HolderAddressed(Fact):
@@ -159,6 +261,12 @@ class HolderAddressed(Fact):
     origin: Origin
     login: str
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        """Leave the state unchanged."""
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the holder of {log.format_item(self.item)} is told"
+
 
 @kind("marks-observed")
 class MarksObserved(Fact):
@@ -167,6 +275,26 @@ class MarksObserved(Fact):
     item: IssueId
     marked: StoredMarks
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        """Store the item's new marks, and drop its approval and its run request if their label was removed.
+
+        They do not come back when somebody sets the label again, whoever that is.
+        """
+        approved = find_current_approval(self.item, branch)
+        had_label = not lacks_required_label(self.item, branch)
+        if _frees_item(self, branch):
+            record_freeing(branch, self.item, self.marked.at)
+        MARKS.put(branch, self.item, self.marked, index)
+        if approved and not find_current_approval(self.item, branch):
+            APPROVALS.drop(branch, self.item, index)
+        if self.item in RUN_REQUESTS.of(branch) and had_label and lacks_required_label(self.item, branch):
+            RUN_REQUESTS.drop(branch, self.item, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        marks = self.marked.marks
+        assigned = ", ".join(marks.assignees) or "nobody"
+        return f"{log.format_item(self.item)} has priority {marks.priority}, and is assigned to {assigned}"
+
 
 @kind("agent-registered")
 class AgentRegistered(Fact):
@@ -174,6 +302,17 @@ class AgentRegistered(Fact):
 
     name: str
     agent: Agent | None
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if self.agent is None:
+            AGENTS.drop(branch, self.name, index)
+            PROFILES.drop(branch, self.name, index)
+            CONSENTS.drop(branch, self.name, index)
+        else:
+            AGENTS.put(branch, self.name, self.agent, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the agent {self.name} is {'added' if self.agent else 'removed'}"
 
 
 @kind("consent-changed")
@@ -185,20 +324,14 @@ class ConsentChanged(Fact):
     name: str
     consent: AgentConsent | None
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if self.consent is None:
+            CONSENTS.drop(branch, self.name, index)
+        else:
+            CONSENTS.put(branch, self.name, self.consent, index)
 
-def _fold_item_claimed(branch: State, fact: ItemClaimed, index: Index, now: Instant) -> None:
-    resumed = EXPIRED_CLAIMS.of(branch).get(fact.item) if fact.token else None
-    began = resumed.began if resumed else now
-    claim = Claim(fact.holder, fact.token or index, fact.lasting, now, began=began)
-    CLAIMS.put(branch, fact.item, claim, index)
-    EXPIRED_CLAIMS.discard(branch, fact.item)
-    OFFERS.drop(branch, fact.item, index)
-    settle_last_question(branch, fact.item, index)
-    if fact.holder.agent:
-        _forget_giving_back(branch, fact.item, fact.holder.agent, index)
-        note_new_claim(branch, fact.holder.agent, index)
-    else:
-        _set_assignment_ownership(branch, fact.item, fact.holder, True, index)
+    def describe(self, log: LogFormatter) -> str:
+        return f"the agent {self.name} is {'confirmed' if self.consent else 'stopped'}"
 
 
 def _forget_giving_back(branch: State, item: IssueId, agent: str, index: Index) -> None:
@@ -217,80 +350,9 @@ def _set_assignment_ownership(
     MARKS.put(branch, item, get_stored_marks(item, branch).set_assigned_by_ecos(holder.login, is_made_by_ecos), index)
 
 
-def _fold_claim_renewed(branch: State, fact: ClaimRenewed, index: Index, now: Instant) -> None:
-    if claim := CLAIMS.of(branch).get(fact.item):
-        stage = ClaimStage.CLAIMED if claim.stage is ClaimStage.ENDING else claim.stage
-        renewed = replace(claim, lasting=fact.lasting or claim.lasting, seen=now, stage=stage)
-        renewed = replace(renewed, extra=Duration(0), extended_at=Instant(0))
-        CLAIMS.put(branch, fact.item, renewed, index)
-
-
-def _fold_claim_extended(branch: State, fact: ClaimExtended, index: Index, now: Instant) -> None:
-    if claim := CLAIMS.of(branch).get(fact.item):
-        extended = replace(claim, extra=Duration(claim.extra + fact.by), extended_at=fact.upto)
-        CLAIMS.put(branch, fact.item, extended, index)
-
-
-def _fold_claim_staged(branch: State, fact: ClaimStaged, index: Index, now: Instant) -> None:
-    if claim := CLAIMS.of(branch).get(fact.item):
-        staged = replace(claim, stage=fact.stage, pull=fact.pull, how=fact.how)
-        CLAIMS.put(branch, fact.item, staged, index)
-
-
-def _fold_claim_ended(branch: State, fact: ClaimEnded, index: Index, now: Instant) -> None:
-    claim = CLAIMS.of(branch).get(fact.item)
-    if (
-        claim
-        and fact.end in (End.ASSIGNED, End.CLOSED)
-        and claim.holder.login in get_stored_marks(fact.item, branch).marks.assignees
-        and not claim.holder.agent
-    ):
-        # A person who gets help from another assignee, or has finished, stays assigned.
-        _set_assignment_ownership(branch, fact.item, claim.holder, False, index)
-    CLAIMS.drop(branch, fact.item, index)
-    CLAIMED_PATHS.discard(branch, fact.item)
-    if claim:
-        record_freeing(branch, fact.item, now)
-    if claim and fact.end is End.EXPIRED:
-        EXPIRED_CLAIMS.put(branch, fact.item, claim, index)
-    if fact.end is End.EXPIRED:
-        EXPIRED_CLAIM_COUNTS.put(branch, fact.item, EXPIRED_CLAIM_COUNTS.of(branch).get(fact.item, 0) + 1, index)
-    if fact.given_back and claim and claim.holder.agent and claim.holder != TERMINAL_HOLDER:
-        agents = (*GIVEN_BACK_BY.of(branch).get(fact.item, ()), claim.holder.agent)
-        GIVEN_BACK_BY.put(branch, fact.item, agents, index)
-        if branch.policy.agent_rules.max_releases:
-            RELEASES.put(branch, fact.item, (*RELEASES.of(branch).get(fact.item, ()), now), index)
-
-
-def _fold_lapses_cleared(branch: State, fact: LapsesCleared, index: Index, now: Instant) -> None:
-    if has_lapses(fact.item, branch):
-        record_freeing(branch, fact.item, now)
-    EXPIRED_CLAIM_COUNTS.drop(branch, fact.item, index)
-    RELEASES.drop(branch, fact.item, index)
-    GIVEN_BACK_BY.drop(branch, fact.item, index)
-    EXPIRED_CLAIMS.discard(branch, fact.item)
-
-
 def has_lapses(item: IssueId, state: State) -> bool:
     """Return whether expired claims, or claims that agents gave back, are counted against ``item``."""
     return any(item in table.of(state) for table in (EXPIRED_CLAIM_COUNTS, RELEASES, GIVEN_BACK_BY))
-
-
-def _fold_note_added(branch: State, fact: NoteAdded, index: Index, now: Instant) -> None:
-    notes = (*NOTES.of(branch).get(fact.item, ()), WorkerNote(fact.by, now, fact.text))
-    NOTES.put(branch, fact.item, notes, index)
-
-
-def _fold_notes_copied(branch: State, fact: NotesCopied, index: Index, now: Instant) -> None:
-    copies = dict(fact.texts)
-    notes = NOTES.of(branch).get(fact.item, ())
-    copied = tuple(replace(note, text=copies.get(note.text, note.text)) for note in notes)
-    if copied:
-        NOTES.put(branch, fact.item, copied, index)
-    if questions := QUESTIONS.of(branch).get(fact.item):
-        QUESTIONS.put(
-            branch, fact.item, tuple(_replace_question_texts(question, copies) for question in questions), index
-        )
 
 
 def _replace_question_texts(question: AgentQuestion, copies: dict[TextId, TextId]) -> AgentQuestion:
@@ -298,22 +360,6 @@ def _replace_question_texts(question: AgentQuestion, copies: dict[TextId, TextId
     if (answer := question.answer) and answer.text in copies:
         answer = replace(answer, text=copies[answer.text])
     return replace(question, text=copies.get(question.text, question.text), answer=answer)
-
-
-def _fold_marks_observed(branch: State, fact: MarksObserved, index: Index, now: Instant) -> None:
-    """Store the item's new marks, and drop its approval and its run request if their label was removed.
-
-    They do not come back when somebody sets the label again, whoever that is.
-    """
-    approved = find_current_approval(fact.item, branch)
-    had_label = not lacks_required_label(fact.item, branch)
-    if _frees_item(fact, branch):
-        record_freeing(branch, fact.item, fact.marked.at)
-    MARKS.put(branch, fact.item, fact.marked, index)
-    if approved and not find_current_approval(fact.item, branch):
-        APPROVALS.drop(branch, fact.item, index)
-    if fact.item in RUN_REQUESTS.of(branch) and had_label and lacks_required_label(fact.item, branch):
-        RUN_REQUESTS.drop(branch, fact.item, index)
 
 
 def _frees_item(fact: MarksObserved, state: State) -> bool:
@@ -334,35 +380,3 @@ def _frees_item(fact: MarksObserved, state: State) -> bool:
     if blocked_label and not has_dependency:  # Otherwise the end of the dependency gives the time.
         hold_labels.append(blocked_label)
     return any(hash_label_as_skill(label) in removed_labels for label in hold_labels)
-
-
-def _fold_agent_registered(branch: State, fact: AgentRegistered, index: Index, now: Instant) -> None:
-    if fact.agent is None:
-        AGENTS.drop(branch, fact.name, index)
-        PROFILES.drop(branch, fact.name, index)
-        CONSENTS.drop(branch, fact.name, index)
-    else:
-        AGENTS.put(branch, fact.name, fact.agent, index)
-
-
-def _fold_consent_changed(branch: State, fact: ConsentChanged, index: Index, now: Instant) -> None:
-    if fact.consent is None:
-        CONSENTS.drop(branch, fact.name, index)
-    else:
-        CONSENTS.put(branch, fact.name, fact.consent, index)
-
-
-FOLDS = (
-    FactFold(ItemClaimed, _fold_item_claimed),
-    FactFold(ClaimRenewed, _fold_claim_renewed),
-    FactFold(ClaimExtended, _fold_claim_extended),
-    FactFold(ClaimStaged, _fold_claim_staged),
-    FactFold(ClaimEnded, _fold_claim_ended),
-    FactFold(LapsesCleared, _fold_lapses_cleared),
-    FactFold(NoteAdded, _fold_note_added),
-    FactFold(NotesCopied, _fold_notes_copied),
-    FactFold(HolderAddressed, lambda *_: None),
-    FactFold(MarksObserved, _fold_marks_observed),
-    FactFold(AgentRegistered, _fold_agent_registered),
-    FactFold(ConsentChanged, _fold_consent_changed),
-)

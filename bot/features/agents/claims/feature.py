@@ -15,11 +15,9 @@ from bot.features.agents.claims import (
 from bot.features.agents.claims.commands import COMMAND_HANDLERS, COMMAND_SPECS
 from bot.features.agents.claims.discoveries import filing, placing, rediscovery
 from bot.features.agents.claims.events import EVENTS
-from bot.features.agents.claims.facts import EXPIRED_CLAIMS, FOLDS, NOTES
+from bot.features.agents.claims.facts import EXPIRED_CLAIMS, NOTES
 from bot.features.agents.claims.holds import answers, calls, confirmation, ending, recognition
 from bot.features.agents.claims.holds import events as hold_events
-from bot.features.agents.claims.holds import texts as hold_texts
-from bot.features.agents.claims.texts import LOG_DESCRIPTIONS, MESSAGE_RENDERERS
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.agents import AGENTS, CONSENTS, PROFILES
 from bot.state.feature_tables.claims import CLAIM_TABLES, GIVEN_BACK_BY
@@ -28,16 +26,6 @@ from bot.state.feature_tables.holds import HOLD_TABLES
 CLAIMING = Feature(
     commands=COMMAND_SPECS,
     command_handlers=COMMAND_HANDLERS,
-    folds=(
-        *FOLDS,
-        filing.FOLD,
-        placing.FOLD,
-        rediscovery.FOLD,
-        *hold_facts.FOLDS,
-        instances.FOLD,
-        paths.FOLD,
-        *offers.FOLDS,
-    ),
     tables=(
         *CLAIM_TABLES,
         *HOLD_TABLES,
@@ -53,18 +41,6 @@ CLAIMING = Feature(
         PROFILES,
         offers.OFFERS,
         offers.APPLIED_ASSIGNMENTS,
-    ),
-    message_renderers=(*MESSAGE_RENDERERS, *hold_texts.MESSAGE_RENDERERS),
-    log_descriptions=(
-        *LOG_DESCRIPTIONS,
-        *filing.LOG_DESCRIPTIONS,
-        *placing.LOG_DESCRIPTIONS,
-        *rediscovery.LOG_DESCRIPTIONS,
-        *hold_texts.LOG_DESCRIPTIONS,
-        *ending.LOG_DESCRIPTIONS,
-        instances.LOG_DESCRIPTION,
-        *paths.LOG_DESCRIPTIONS,
-        *offers.LOG_DESCRIPTIONS,
     ),
     write_kinds=(
         *writes.WRITE_KINDS,

@@ -9,13 +9,13 @@ from bot.record.detail import FeatureDetail
 from bot.record.inbound import Actor, FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.record.link import Provenance
+from bot.record.log_text import LogFormatter
 from bot.record.message import Message
 from bot.record.payload import Done
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion, QuestionAnswer, find_unsettled_question
 from bot.state.feature_tables.removed_work import REMOVED_WORK
-from bot.state.fold.facts import FactFold
 from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
 from bot.state.pending import PendingAction
@@ -38,6 +38,9 @@ class BlockCalled(FeatureInbound):
     text: TextId | None = None
     """A note to leave at the issue."""
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"{self.by} called block: {log.format_item(self.item)} waits for {log.format_item(self.blocker)}"
+
 
 @kind("ask-called")
 class AskCalled(FeatureInbound):
@@ -56,6 +59,9 @@ class AskCalled(FeatureInbound):
     found_nothing_to_mend: bool = False
     """Whether ``text`` says that no change is needed, in place of asking something."""
 
+    def describe(self, log: LogFormatter) -> str:
+        return _describe_question(self, log)
+
 
 @kind("answer-submitted")
 class AnswerSubmitted(FeatureInbound):
@@ -67,6 +73,12 @@ class AnswerSubmitted(FeatureInbound):
     text: TextId
     on_terminal: bool = False
 
+    def describe(self, log: LogFormatter) -> str:
+        return (
+            f"on the {'terminal' if self.on_terminal else 'dashboard'}, "
+            f"{self.by.login} wrote an answer about {log.format_item(self.item)}"
+        )
+
 
 @kind("no-change-confirmed")
 class NoChangeConfirmed(FeatureInbound):
@@ -75,6 +87,9 @@ class NoChangeConfirmed(FeatureInbound):
     item: IssueId
     by: Actor
     question: TextId
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{self.by.login} confirmed that {log.format_item(self.item)} needs no change"
 
 
 @kind("question-asked")
@@ -85,6 +100,15 @@ class QuestionAsked(Fact):
     not_planned: bool = False
     unchanged_in: IssueId | None = None
     foreign_head: str = ""
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        question = AgentQuestion(
+            self.by, now, self.text, self.not_planned, unchanged_in=self.unchanged_in, foreign_head=self.foreign_head
+        )
+        _append_question(branch, self.item, question, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return _describe_question(self, log)
 
 
 @kind("question-recognised")
@@ -99,6 +123,13 @@ class QuestionRecognised(Fact):
     at: Instant
     """When the question was posted. The ledger knows nothing of that time."""
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        question = AgentQuestion(self.by, self.at, self.text, self.not_planned, self.comment, recognised=True)
+        _append_question(branch, self.item, question, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"comment {self.comment} is ecos's question about {log.format_item(self.item)}"
+
 
 @kind("question-answered")
 class QuestionAnswered(Fact):
@@ -110,6 +141,15 @@ class QuestionAnswered(Fact):
     open again.
     """
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if questions := QUESTIONS.of(branch).get(self.item):
+            _replace_last_question(branch, self.item, replace(questions[-1], answer=self.answer), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        if self.answer is None:
+            return f"the question about {log.format_item(self.item)} is open again"
+        return f"{self.answer.login} answered the question about {log.format_item(self.item)}"
+
 
 @kind("question-settled")
 class QuestionSettled(Fact):
@@ -118,6 +158,12 @@ class QuestionSettled(Fact):
     """
 
     item: IssueId
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        settle_last_question(branch, self.item, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the question about {log.format_item(self.item)} needs no answer any more"
 
 
 @kind("stop-lifted")
@@ -128,6 +174,15 @@ class StopLifted(Fact):
     """
 
     item: IssueId
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if agent_run := AGENT_RUNS.of(branch).get(self.item):
+            AGENT_RUNS.put(branch, self.item, replace(agent_run, need=None), index)
+        if removed := REMOVED_WORK.of(branch).get(self.item):
+            REMOVED_WORK.put(branch, self.item, replace(removed, is_released=True), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"runners may take {log.format_item(self.item)} again"
 
 
 @kind("lines-counted")
@@ -210,18 +265,6 @@ class CycleRefused(Message):
     blocker: IssueId
 
 
-def _fold_question_asked(branch: State, fact: QuestionAsked, index: Index, now: Instant) -> None:
-    question = AgentQuestion(
-        fact.by, now, fact.text, fact.not_planned, unchanged_in=fact.unchanged_in, foreign_head=fact.foreign_head
-    )
-    _append_question(branch, fact.item, question, index)
-
-
-def _fold_question_recognised(branch: State, fact: QuestionRecognised, index: Index, now: Instant) -> None:
-    question = AgentQuestion(fact.by, fact.at, fact.text, fact.not_planned, fact.comment, recognised=True)
-    _append_question(branch, fact.item, question, index)
-
-
 def _append_question(branch: State, item: IssueId, question: AgentQuestion, index: Index) -> None:
     questions = (*QUESTIONS.of(branch).get(item, ()), question)
     QUESTIONS.put(branch, item, questions[-MAX_QUESTIONS_PER_ISSUE:], index)
@@ -231,22 +274,10 @@ def _replace_last_question(branch: State, item: IssueId, question: AgentQuestion
     QUESTIONS.put(branch, item, (*QUESTIONS.of(branch)[item][:-1], question), index)
 
 
-def _fold_question_answered(branch: State, fact: QuestionAnswered, index: Index, now: Instant) -> None:
-    if questions := QUESTIONS.of(branch).get(fact.item):
-        _replace_last_question(branch, fact.item, replace(questions[-1], answer=fact.answer), index)
-
-
 def settle_last_question(branch: State, item: IssueId, index: Index) -> None:
     """Mark the last question about ``item``, if there is one, as no longer needing an answer."""
     if question := find_unsettled_question(item, branch):
         _replace_last_question(branch, item, replace(question, settled=True), index)
-
-
-def _fold_stop_lifted(branch: State, fact: StopLifted, index: Index, now: Instant) -> None:
-    if agent_run := AGENT_RUNS.of(branch).get(fact.item):
-        AGENT_RUNS.put(branch, fact.item, replace(agent_run, need=None), index)
-    if removed := REMOVED_WORK.of(branch).get(fact.item):
-        REMOVED_WORK.put(branch, fact.item, replace(removed, is_released=True), index)
 
 
 def _record_question_comment(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
@@ -258,11 +289,9 @@ def _record_question_comment(branch: State, pending: PendingAction, done: Done, 
             _replace_last_question(branch, reply.item, replace(question, comment=done.comment), index)
 
 
-FOLDS = (
-    FactFold(StopLifted, _fold_stop_lifted),
-    FactFold(QuestionAsked, _fold_question_asked),
-    FactFold(QuestionRecognised, _fold_question_recognised),
-    FactFold(QuestionAnswered, _fold_question_answered),
-    FactFold(QuestionSettled, lambda branch, fact, index, now: settle_last_question(branch, fact.item, index)),
-)
 RECEIPT = ReceiptHandler(Reply, _record_question_comment)
+
+
+def _describe_question(question: AskCalled | QuestionAsked, log: LogFormatter) -> str:
+    verb = "proposed to drop" if question.not_planned else "asked about"
+    return f"{question.by} {verb} {log.format_item(question.item)}: {log.quote_text(question.text)}"

@@ -7,6 +7,7 @@ from bot.basics.vocabulary import Duration, Index, Instant, IssueId, RepoId, Tex
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
 from bot.record.link import Provenance
+from bot.record.log_text import LogFormatter
 from bot.record.policy import Agent
 from bot.state.feature_tables.claims import ClaimHolder
 
@@ -70,6 +71,9 @@ class WorkCalled(FeatureInbound):
     out_of_reach: tuple[IssueId, ...] = ()
     """For a claim, the issues that the caller holds but may no longer work on. They use no capacity."""
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"{self.by} called {self.verb} for {log.format_item(self.item)}"
+
 
 @kind("claim-refused")
 class ClaimRefused(FeatureInbound):
@@ -77,6 +81,9 @@ class ClaimRefused(FeatureInbound):
 
     item: IssueId
     by: ClaimHolder
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{self.by} was refused {log.format_item(self.item)}: it was taken"
 
 
 @kind("agent-changed")
@@ -89,6 +96,9 @@ class AgentChanged(FeatureInbound):
     item: IssueId = IssueId(RepoId(0), 0)
     """A placeholder that is the same for all of these inbounds, which keeps them in order."""
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"the operator changed the agent {self.name}"
+
 
 @kind("claim-due")
 class ClaimDue(FeatureInbound):
@@ -98,6 +108,9 @@ class ClaimDue(FeatureInbound):
     may_expire: bool
     """Whether ecos has run for long enough to have heard from the holder."""
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"the claim of {log.format_item(self.item)} needs a look"
+
 
 @kind("claim-interrupted")
 class ClaimInterrupted(FeatureInbound):
@@ -106,3 +119,6 @@ class ClaimInterrupted(FeatureInbound):
     item: IssueId
     periods: tuple[tuple[Instant, Instant], ...]
     """The start and end of each period in which ecos could not hear or warn the holder."""
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"ecos was away while {log.format_item(self.item)} was claimed"

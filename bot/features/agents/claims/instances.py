@@ -7,11 +7,10 @@ from bot.features.agents.claims.inbounds import WorkCalled
 from bot.features.agents.claims.rules import is_called_by_holder
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription
 from bot.record.inbound import Inbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 
 
@@ -22,6 +21,14 @@ class ClaimMoved(Fact):
     item: IssueId
     instance: str
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if claim := CLAIMS.of(branch).get(self.item):
+            holder = replace(claim.holder, instance=self.instance)
+            CLAIMS.put(branch, self.item, replace(claim, holder=holder), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the claim of {log.format_item(self.item)} moved to another instance"
+
 
 def move_claim_to_calling_instance(inbound: Inbound, situation: Situation) -> Decision:
     """Move and renew a claim if another instance of its agent makes a call with the claim's token."""
@@ -31,15 +38,3 @@ def move_claim_to_calling_instance(inbound: Inbound, situation: Situation) -> De
     if claim is None or claim.holder.is_same(inbound.by) or not is_called_by_holder(inbound, claim):
         return EMPTY_DECISION
     return Decision((ClaimMoved(inbound.item, inbound.by.instance), ClaimRenewed(inbound.item)))
-
-
-def _fold_claim_moved(branch: State, fact: ClaimMoved, index: Index, now: Instant) -> None:
-    if claim := CLAIMS.of(branch).get(fact.item):
-        holder = replace(claim.holder, instance=fact.instance)
-        CLAIMS.put(branch, fact.item, replace(claim, holder=holder), index)
-
-
-FOLD = FactFold(ClaimMoved, _fold_claim_moved)
-LOG_DESCRIPTION = LogDescription(
-    ClaimMoved, lambda fact, log: f"the claim of {log.format_item(fact.item)} moved to another instance"
-)

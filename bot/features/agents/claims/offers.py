@@ -11,14 +11,13 @@ from bot.basics.record import Record
 from bot.basics.vocabulary import AssignmentAlgorithm, Index, Instant, IssueId, RepoId
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.record.policy import WorkerSkillProfile
 from bot.state.feature_tables.agents import PROFILES
 from bot.state.feature_tables.taken import find_taken_reason
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.work.reasons import TAKEN_STATUSES, ReasonKind, WorkStatus
@@ -69,6 +68,14 @@ class OfferSet(Fact):
     end: OfferEnd = OfferEnd.WITHDRAWN
     """The reason why the offer that ``item`` had before ends."""
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        _put_or_drop(OFFERS, branch, self.item, self.offer, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        if self.offer is None:
+            return f"the offer of {log.format_item(self.item)} ended: {self.end}"
+        return f"{log.format_item(self.item)} is offered to {self.offer.worker}"
+
 
 @kind("offer-round-set")
 class AssignmentSet(Fact):
@@ -77,6 +84,12 @@ class AssignmentSet(Fact):
     plan: IssueId
     round: AppliedAssignment | None
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        _put_or_drop(APPLIED_ASSIGNMENTS, branch, self.plan, self.round, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"offers {'' if self.round else 'no longer '}follow the roster"
+
 
 @kind("profile-set")
 class ProfileSet(Fact):
@@ -84,6 +97,12 @@ class ProfileSet(Fact):
 
     name: str
     profile: WorkerSkillProfile | None
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        _put_or_drop(PROFILES, branch, self.name, self.profile, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"skills and capacity of {self.name} are {'set' if self.profile else 'reset'}"
 
 
 @kind("staffing-changed")
@@ -95,6 +114,9 @@ class StaffingChanged(FeatureInbound):
     profiles: tuple[ProfileSet, ...] = ()
     item: IssueId = ALL_WORK
     """All of these inbounds have the same item, which keeps them in order."""
+
+    def describe(self, log: LogFormatter) -> str:
+        return "offers, skills or a capacity are to change"
 
 
 def find_offer_end_reason(item: IssueId, state: State) -> OfferEnd | None:
@@ -149,27 +171,3 @@ def _put_or_drop[Key, Value](
         table.drop(branch, key, index)
     else:
         table.put(branch, key, value, index)
-
-
-def _describe_offer_set(fact: OfferSet, log: LogFormatter) -> str:
-    if fact.offer is None:
-        return f"the offer of {log.format_item(fact.item)} ended: {fact.end}"
-    return f"{log.format_item(fact.item)} is offered to {fact.offer.worker}"
-
-
-FOLDS = (
-    FactFold(OfferSet, lambda state, fact, index, _: _put_or_drop(OFFERS, state, fact.item, fact.offer, index)),
-    FactFold(
-        AssignmentSet,
-        lambda state, fact, index, _: _put_or_drop(APPLIED_ASSIGNMENTS, state, fact.plan, fact.round, index),
-    ),
-    FactFold(ProfileSet, lambda state, fact, index, _: _put_or_drop(PROFILES, state, fact.name, fact.profile, index)),
-)
-LOG_DESCRIPTIONS = (
-    LogDescription(StaffingChanged, lambda inbound, log: "offers, skills or a capacity are to change"),
-    LogDescription(OfferSet, _describe_offer_set),
-    LogDescription(AssignmentSet, lambda fact, log: f"offers {'' if fact.round else 'no longer '}follow the roster"),
-    LogDescription(
-        ProfileSet, lambda fact, log: f"skills and capacity of {fact.name} are {'set' if fact.profile else 'reset'}"
-    ),
-)

@@ -8,15 +8,14 @@ from collections.abc import Iterator, Sequence
 from hashlib import sha256
 
 from bot.basics.record import Record
-from bot.basics.vocabulary import Index, IssueId, TextId
+from bot.basics.vocabulary import Index, Instant, IssueId, TextId
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription
 from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 
@@ -45,6 +44,9 @@ class PathsReported(FeatureInbound):
     item: IssueId
     paths: ClaimPaths
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"the holder of {log.format_item(self.item)} named its paths"
+
 
 @kind("paths-set")
 class PathsSet(Fact):
@@ -52,6 +54,12 @@ class PathsSet(Fact):
 
     item: IssueId
     paths: ClaimPaths
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        CLAIMED_PATHS.put(branch, self.item, self.paths, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the work on {log.format_item(self.item)} changes {log.quote_text(self.paths.text)}"
 
 
 def digest_path(segments: Sequence[str]) -> str:
@@ -95,15 +103,3 @@ def record_reported_paths(inbound: Inbound, situation: Situation) -> Decision:
     is_claim_current = claim is not None and claim.token == inbound.paths.token
     facts = (PathsSet(inbound.item, inbound.paths),) if is_claim_current else ()
     return Decision((*facts, TerminalCommandAnswered(())))
-
-
-FOLD = FactFold(PathsSet, lambda state, fact, index, _: CLAIMED_PATHS.put(state, fact.item, fact.paths, index))
-LOG_DESCRIPTIONS = (
-    LogDescription(
-        PathsReported, lambda inbound, log: f"the holder of {log.format_item(inbound.item)} named its paths"
-    ),
-    LogDescription(
-        PathsSet,
-        lambda fact, log: f"the work on {log.format_item(fact.item)} changes {log.quote_text(fact.paths.text)}",
-    ),
-)

@@ -33,7 +33,8 @@ from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import Fact, TerminalCommandAnswered
 from bot.record.inbound import Inbound
-from bot.record.link import Link, LinkAddedByCommand, Provenance
+from bot.record.link import Link, Provenance
+from bot.record.link_facts import LinkAddedByCommand
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import InterventionReason, find_intervention_reason
 from bot.state.feature_tables.claims import (

@@ -3,10 +3,8 @@
 from functools import partial
 
 from bot.basics.vocabulary import IssueId, Language
-from bot.features.agents.claims import facts
 from bot.features.agents.claims.barriers import WorkBarred
 from bot.features.agents.claims.discoveries.filing import MAX_FILED_ISSUES_PER_DAY
-from bot.features.agents.claims.inbounds import AgentChanged, ClaimDue, ClaimInterrupted, ClaimRefused, WorkCalled
 from bot.features.agents.claims.messages import (
     ClaimedEarly,
     ClaimEnding,
@@ -19,8 +17,8 @@ from bot.features.agents.claims.messages import (
 )
 from bot.features.agents.claims.offers import get_offered_worker
 from bot.features.agents.claims.rules import MAX_NOTES_PER_ISSUE, list_reasons_not_ready
-from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.log_text import LogDescription, LogFormatter
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.replies import render_message
 from bot.orchestrator.say.wording import format_day, format_minute
 from bot.state.model import State
 from bot.state.views import get_issue_ref
@@ -107,6 +105,7 @@ def _render_barrier_reason(message: WorkBarred, state: State, language: Language
     return TEXTS[language].barrier(barrier=message.barrier.value, agent=message.agent, label=label)
 
 
+@render_message.register
 def _render_barred_reply(message: WorkBarred, audience: Audience) -> str:
     if not audience.can_see_item(message.item):
         return TEXTS[audience.language].gone()
@@ -149,6 +148,7 @@ def _render_ready_row(ranked: RankedItem, audience: Audience) -> Markdown:
     )
 
 
+@render_message.register
 def _render_ready_list(message: ReadyShown, audience: Audience) -> str:
     ranking = _rank_selected_issues(message, audience)
     say = TEXTS[audience.language]
@@ -163,6 +163,7 @@ def _render_ready_list(message: ReadyShown, audience: Audience) -> str:
     return "\n".join((heading, "", *rows, "", say.take(first=str(audience.render_short_name(ready[0].item)))))
 
 
+@render_message.register
 def _render_refused_reply(message: WorkRefused, audience: Audience) -> str:
     """Render a refusal for a thread. If the issue is taken, the best ready issue is suggested instead."""
     say = TEXTS[audience.language]
@@ -184,72 +185,32 @@ def _render_refused_reply(message: WorkRefused, audience: Audience) -> str:
     )
 
 
-def _describe_marks_observed(fact: facts.MarksObserved, log: LogFormatter) -> str:
-    marks = fact.marked.marks
-    assigned = ", ".join(marks.assignees) or "nobody"
-    return f"{log.format_item(fact.item)} has priority {marks.priority}, and is assigned to {assigned}"
+@render_message.register
+def _render_claimed_early(message: ClaimedEarly, audience: Audience) -> str:
+    return render_early_claim_warning(message.item, audience.work, audience.render_item_link, audience.language)
 
 
-MESSAGE_RENDERERS = (
-    MessageRenderer(ReadyShown, _render_ready_list),
-    MessageRenderer(WorkRefused, _render_refused_reply),
-    MessageRenderer(WorkBarred, _render_barred_reply),
-    MessageRenderer(
-        ClaimedEarly,
-        lambda message, audience: render_early_claim_warning(
-            message.item, audience.work, audience.render_item_link, audience.language
-        ),
-    ),
-    MessageRenderer(
-        PlanStillStopped,
-        lambda message, audience: render_plan_stop(
-            message.item,
-            audience.work,
-            audience.render_item_link,
-            audience.language,
-            is_comment=audience.where is not None,
-        ),
-    ),
-    MessageRenderer(
-        ClaimEnding,
-        lambda message, audience: TEXTS[audience.language].ending(
-            login=message.login, until=format_minute(message.until)
-        ),
-    ),
-    MessageRenderer(
-        ClaimLost, lambda message, audience: TEXTS[audience.language].lost(login=message.login, expired=message.expired)
-    ),
-    MessageRenderer(
-        ConsentNoted, lambda message, audience: TEXTS[audience.language].consent(name=message.name, given=message.given)
-    ),
-)
-LOG_DESCRIPTIONS = (
-    LogDescription(WorkCalled, lambda call, log: f"{call.by} called {call.verb} for {log.format_item(call.item)}"),
-    LogDescription(
-        ClaimRefused, lambda inbound, log: f"{inbound.by} was refused {log.format_item(inbound.item)}: it was taken"
-    ),
-    LogDescription(AgentChanged, lambda inbound, log: f"the operator changed the agent {inbound.name}"),
-    LogDescription(ClaimDue, lambda inbound, log: f"the claim of {log.format_item(inbound.item)} needs a look"),
-    LogDescription(
-        ClaimInterrupted, lambda inbound, log: f"ecos was away while {log.format_item(inbound.item)} was claimed"
-    ),
-    LogDescription(
-        facts.ClaimExtended,
-        lambda fact, log: f"the claim of {log.format_item(fact.item)} lasts {fact.by // 60_000} min longer",
-    ),
-    LogDescription(facts.ItemClaimed, lambda fact, log: f"{fact.holder} claimed {log.format_item(fact.item)}"),
-    LogDescription(facts.ClaimRenewed, lambda fact, log: f"the claim of {log.format_item(fact.item)} is renewed"),
-    LogDescription(facts.ClaimStaged, lambda fact, log: f"the claim of {log.format_item(fact.item)} is {fact.stage}"),
-    LogDescription(facts.ClaimEnded, lambda fact, log: f"the claim of {log.format_item(fact.item)} ended: {fact.end}"),
-    LogDescription(facts.LapsesCleared, lambda fact, log: f"a person looked at {log.format_item(fact.item)}"),
-    LogDescription(facts.NoteAdded, lambda fact, log: f"{fact.by} noted {log.quote_text(fact.text)}"),
-    LogDescription(facts.NotesCopied, lambda fact, log: f"the notes of {log.format_item(fact.item)} moved with it"),
-    LogDescription(facts.HolderAddressed, lambda fact, log: f"the holder of {log.format_item(fact.item)} is told"),
-    LogDescription(facts.MarksObserved, _describe_marks_observed),
-    LogDescription(
-        facts.AgentRegistered, lambda fact, log: f"the agent {fact.name} is {'added' if fact.agent else 'removed'}"
-    ),
-    LogDescription(
-        facts.ConsentChanged, lambda fact, log: f"the agent {fact.name} is {'confirmed' if fact.consent else 'stopped'}"
-    ),
-)
+@render_message.register
+def _render_plan_still_stopped(message: PlanStillStopped, audience: Audience) -> str:
+    return render_plan_stop(
+        message.item,
+        audience.work,
+        audience.render_item_link,
+        audience.language,
+        is_comment=audience.where is not None,
+    )
+
+
+@render_message.register
+def _render_claim_ending(message: ClaimEnding, audience: Audience) -> str:
+    return TEXTS[audience.language].ending(login=message.login, until=format_minute(message.until))
+
+
+@render_message.register
+def _render_claim_lost(message: ClaimLost, audience: Audience) -> str:
+    return TEXTS[audience.language].lost(login=message.login, expired=message.expired)
+
+
+@render_message.register
+def _render_consent_noted(message: ConsentNoted, audience: Audience) -> str:
+    return TEXTS[audience.language].consent(name=message.name, given=message.given)

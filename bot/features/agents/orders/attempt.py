@@ -4,7 +4,7 @@ from collections.abc import Callable
 
 from bot.basics.errors import Outage
 from bot.basics.record import replace
-from bot.basics.vocabulary import IssueId, Permission, RepoId, TextId
+from bot.basics.vocabulary import OPERATOR, IssueId, Permission, RepoId, TextId
 from bot.features.agents.looks.asking import LookFailed, look_at
 from bot.features.agents.orders import choice
 from bot.features.agents.orders.facts import RoundTried
@@ -12,7 +12,6 @@ from bot.features.agents.orders.words import RoundWords, choose_words
 from bot.features.plans.drafts.handlers import make_draft_id
 from bot.github import reader
 from bot.github.objects import GitHubRepository
-from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.record.looks import Look, LookQuestion

@@ -1,6 +1,6 @@
 """Declares what orders add to the core."""
 
-from bot.features.agents.orders import commands, facts, opening, rules, texts
+from bot.features.agents.orders import commands, opening, rules
 from bot.features.agents.orders.workers import RoundFiler, RoundStarter
 from bot.features.agents.proposals.kept_repositories import list_repositories_of_orders
 from bot.orchestrator.feature import Extension, Feature
@@ -10,10 +10,7 @@ from bot.state.feature_tables.orders import ORDERS
 ORDERING = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
-    folds=facts.FOLDS,
     tables=(ORDERS,),
-    message_renderers=texts.MESSAGE_RENDERERS,
-    log_descriptions=facts.LOG_DESCRIPTIONS,
     write_kinds=(opening.WRITE,),
     receipt_handlers=(opening.RECEIPT,),
     rules=(rules.decide_tried_round, rules.decide_opened_round),

@@ -2,10 +2,9 @@
 
 from collections.abc import Iterable, Iterator
 
-from bot.basics.vocabulary import IssueId, Language, RepoId
+from bot.basics.vocabulary import OPERATOR, IssueId, Language, RepoId
 from bot.features.agents.orders.choice import find_open_round
-from bot.orchestrator.inputs.command_answer import OPERATOR
-from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import format_minute, truncate_list
 from bot.record.kind import kind
 from bot.record.message import Message
@@ -23,6 +22,9 @@ MAX_FAULT_CHARS = 400
 class OrdersShown(Message):
     """The reply that lists the orders. The list is read from the state when the reply is written."""
 
+    def render(self, audience: Audience) -> str:
+        return render_orders(audience)
+
 
 @kind("order-end-answered")
 class OrderEndAnswered(Message):
@@ -30,6 +32,10 @@ class OrderEndAnswered(Message):
 
     item: IssueId
     was_there: bool
+
+    def render(self, audience: Audience) -> str:
+        name = audience.render_item_link(self.item) if audience.can_see_item(self.item) else ""
+        return TEXTS[audience.language].ended(name=name, was_there=self.was_there)
 
 
 def list_visible_orders(audience: Audience) -> list[tuple[IssueId, Order]]:
@@ -130,14 +136,3 @@ def render_orders(audience: Audience) -> str:
         f"- {' '.join(_list_order_sentences(plan, order, audience))}" for plan, order in list_visible_orders(audience)
     ]
     return "\n".join(truncate_list(rows, audience)) or TEXTS[audience.language].no_orders()
-
-
-def _render_end_answer(message: OrderEndAnswered, audience: Audience) -> str:
-    name = audience.render_item_link(message.item) if audience.can_see_item(message.item) else ""
-    return TEXTS[audience.language].ended(name=name, was_there=message.was_there)
-
-
-MESSAGE_RENDERERS = (
-    MessageRenderer(OrdersShown, lambda _, audience: render_orders(audience)),
-    MessageRenderer(OrderEndAnswered, _render_end_answer),
-)

@@ -17,12 +17,12 @@ from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.log_text import LogDescription
 from bot.record.action import Action
 from bot.record.detail import Details
 from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import Actor, FeatureInbound, Inbound
 from bot.record.kind import kind
+from bot.record.log_text import LogFormatter
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.payload import Done
 from bot.state.feature_tables.approvals import APPROVALS, EDITS, AgentWorkApproval
@@ -49,6 +49,13 @@ class PlanFileRead(FeatureInbound):
     """The description that ``body`` replaces. None means that a new issue with ``title`` is opened."""
     is_plan: bool = True
     """If not, the new issue is an ordinary one, for a sentence that is done without planning."""
+
+    def describe(self, log: LogFormatter) -> str:
+        return (
+            f"{self.by.login} had the file of the plan {log.quote_text(self.title)} read"
+            if self.is_plan
+            else f"{self.by.login} asked for {log.quote_text(self.title)} without planning"
+        )
 
 
 @kind("file-plan")
@@ -132,14 +139,6 @@ def _record_new_issue(branch: State, pending: PendingAction, done: Done, index: 
 
 RECEIPT = ReceiptHandler(FilePlan, _record_new_issue)
 NEEDS = DecisionNeeds(_list_state_keys)
-LOG_DESCRIPTION = LogDescription(
-    PlanFileRead,
-    lambda request, log: (
-        f"{request.by.login} had the file of the plan {log.quote_text(request.title)} read"
-        if request.is_plan
-        else f"{request.by.login} asked for {log.quote_text(request.title)} without planning"
-    ),
-)
 WRITE = WriteKind(
     action=FilePlan,
     target=make_item_target("plan-file"),

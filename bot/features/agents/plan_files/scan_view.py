@@ -9,7 +9,8 @@ from bot.basics.vocabulary import ItemKind, Permission, Relation
 from bot.features.agents.split.origin import find_origin_plan, parse_split_origin
 from bot.features.agents.split.recognition import build_part_found, list_part_facts
 from bot.record.inbound import ItemSnapshot
-from bot.record.link import Link, LinkAddedByCommand, Origin, Provenance
+from bot.record.link import Link, Origin, Provenance
+from bot.record.link_facts import LinkAddedByCommand
 from bot.record.text import TextLookup
 from bot.state.feature_tables.plans import PLAN_ENTRIES, TRACKED_MASTERS
 from bot.state.fold.facts import apply_fact
@@ -41,7 +42,7 @@ def add_filed_issues(state: State, words: TextLookup) -> State:
             TRACKED_MASTERS.put(view, plan, True, None)
             part_found = build_part_found(issue.id, plan, origin, view, words)
             for fact in list_part_facts(part_found, view, issue.author.id, issue.created_at):
-                apply_fact(view, fact, view.applied_index, issue.created_at)
+                apply_fact(fact, view, view.applied_index, issue.created_at)
     return view
 
 
@@ -57,4 +58,4 @@ def _add_master_issue(view: State, issue: ItemSnapshot) -> None:
         if part in view.items and may_readers_know_if_reachable(view, part.repo, issue.id.repo):
             link = Link(part, Relation.PART_OF, issue.id)
             declared = LinkAddedByCommand(link, Origin(issue.id), by, issue.created_at)
-            apply_fact(view, declared, view.applied_index, issue.created_at)
+            apply_fact(declared, view, view.applied_index, issue.created_at)

@@ -7,11 +7,10 @@ from bot.features.agents.proposals.passages.tables import STORED_FILES, StoredFi
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
-from bot.state.fold.facts import FactFold
+from bot.record.log_text import LogFormatter
 from bot.state.keys import make_item_key
 from bot.state.model import State
 
@@ -23,6 +22,9 @@ class PlanTextSent(FeatureInbound):
     item: IssueId
     file: StoredFile
 
+    def describe(self, log: LogFormatter) -> str:
+        return _describe_storage(self, log)
+
 
 @kind("plan-text-stored")
 class PlanTextStored(Fact):
@@ -30,6 +32,12 @@ class PlanTextStored(Fact):
 
     item: IssueId
     file: StoredFile
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        STORED_FILES.put(branch, self.item, self.file, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return _describe_storage(self, log)
 
 
 def decide_text_storage(inbound: Inbound, situation: Situation) -> Decision:
@@ -47,14 +55,8 @@ def _list_state_keys(inbound: Inbound, state: State) -> Iterator[str]:
         yield make_item_key(inbound.item)
 
 
-def _fold_text_stored(branch: State, fact: PlanTextStored, index: Index, now: Instant) -> None:
-    STORED_FILES.put(branch, fact.item, fact.file, index)
-
-
 def _describe_storage(storage: PlanTextSent | PlanTextStored, log: LogFormatter) -> str:
     return f"ecos keeps the text of the file of {log.format_item(storage.item)}"
 
 
 NEEDS = DecisionNeeds(_list_state_keys)
-FOLD = FactFold(PlanTextStored, _fold_text_stored)
-LOG_DESCRIPTIONS = (LogDescription(PlanTextSent, _describe_storage), LogDescription(PlanTextStored, _describe_storage))

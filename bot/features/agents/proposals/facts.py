@@ -3,14 +3,14 @@
 from collections.abc import Callable, Iterator, Sequence
 
 from bot.basics.record import Record, replace
-from bot.basics.vocabulary import DraftId, Index, Instant, IssueId, Relation, RepoId, TextId
+from bot.basics.vocabulary import OPERATOR, DraftId, Index, Instant, IssueId, Relation, RepoId, TextId
 from bot.crews.proposal import Passage
 from bot.features.agents.proposals.entry_dependencies import select_awaited_repos
 from bot.features.agents.proposals.passages.tables import FILED_PASSAGES, FiledPassages, PlanVersion
-from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR, OPERATOR
-from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, Provenance
+from bot.record.log_text import LogFormatter, format_provenance
 from bot.record.looks import CopyTask
 from bot.record.reverts import RevertTask
 from bot.record.snapshots import Actor
@@ -19,7 +19,6 @@ from bot.state.feature_tables.batches import BATCH_ISSUES, PLANS_BEING_FILED, Ba
 from bot.state.feature_tables.plans import FILED_LINES, PLAN_ENTRIES, FiledLine, FiledLines
 from bot.state.feature_tables.reverts import REVERT_ISSUES, RevertIssue
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, RunRequest
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.tables import FeatureTable, prefer_new_item_row
 
@@ -159,6 +158,38 @@ class SplitApproved(Fact):
     agent: str = ""
     replaced_title: TextId | None = None
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        """Store an approved split, and record which lines of the plan its parts are for.
+
+        The lines are recorded before their issues exist, so that they follow edits of the plan from now on.
+        """
+        split = Split(
+            self.draft,
+            self.body,
+            self.provenance,
+            now,
+            self.parts,
+            dependencies=self.dependencies,
+            plan_version=self.plan_version,
+            agent=self.agent,
+            replaced_title=self.replaced_title,
+        )
+        SPLITS.put(branch, self.item, split, index)
+        PLANS_BEING_FILED.put(branch, self.item, self.draft, index)
+        PLAN_APPROVERS.put(branch, self.item, Actor(self.provenance.by, self.provenance.login), index)
+        entries = PLAN_ENTRIES.of(branch).get(self.item)
+        served = FILED_LINES.of(branch).get(self.item)
+        new_lines = [FiledLine(start, part.key) for part in self.parts for start in part.lines]
+        if entries is not None and new_lines:
+            earlier_lines = served.lines if served and served.text == entries.text else ()
+            lines = (*(line for line in earlier_lines if line.item), *new_lines)
+            FILED_LINES.put(branch, self.item, FiledLines(entries.text, lines), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        parts = ", ".join(f"{part.key} in {log.format_repository(part.repo)}" for part in self.parts)
+        links = "".join(f"; {log.format_link(dependency.link)}" for dependency in self.dependencies)
+        return f"draft {self.draft} splits {log.format_item(self.item)} into {parts or 'no new issue'}{links}"
+
 
 @kind("part-linked")
 class PartLinked(Fact):
@@ -167,6 +198,33 @@ class PartLinked(Fact):
     item: IssueId
     key: str
     new: IssueId
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        """Mark a part as linked, and record its new issue for the plan's lines that it serves."""
+        if (split := SPLITS.of(branch).get(self.item)) is not None:
+            SPLITS.put(branch, self.item, replace(split, at=now), index)
+            linked = split.get_part(self.key)
+            if linked.is_in_batch:
+                BATCH_ISSUES.put(branch, self.new, Batch(self.item, split.draft, linked.entry), index)
+            if linked.script and not split.undone:
+                approver = Actor(split.by.by, split.by.login)
+                request = RunRequest(approver, linked.script, at=now, is_script=True, copy=linked.copy)
+                RUN_REQUESTS.put(branch, self.new, request, index)
+                if linked.revert:
+                    REVERT_ISSUES.put(branch, self.new, RevertIssue(linked.revert, approver), index)
+            if split.plan_version and linked.passages:
+                filed = FiledPassages(self.item, split.plan_version, linked.passages)
+                FILED_PASSAGES.put(branch, self.new, filed, index)
+        update_split_part(branch, self.item, self.key, lambda part: replace(part, linked=True), index)
+        SPLIT_ISSUES.put(branch, self.new, True, index)
+        if (served := FILED_LINES.of(branch).get(self.item)) is not None:
+            lines = tuple(
+                FiledLine(line.start, item=self.new) if line.key == self.key else line for line in served.lines
+            )
+            FILED_LINES.put(branch, self.item, replace(served, lines=lines), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{self.key} of the split of {log.format_item(self.item)} is {log.format_item(self.new)}"
 
 
 @kind("part-recognised")
@@ -180,6 +238,19 @@ class PartRecognised(Fact):
     text: TextId | None
     lines: tuple[int, ...]
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        """Record a recognised issue as part of a split, with its lines if the plan's text has not changed since."""
+        SPLIT_ISSUES.put(branch, self.part, False, index)
+        entries = PLAN_ENTRIES.of(branch).get(self.item)
+        served = FILED_LINES.of(branch).get(self.item)
+        if entries is not None and entries.text == self.text and self.lines:
+            earlier_lines = served.lines if served and served.text == entries.text else ()
+            new_lines = (FiledLine(start, item=self.part) for start in self.lines)
+            FILED_LINES.put(branch, self.item, FiledLines(entries.text, (*earlier_lines, *new_lines)), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{log.format_item(self.part)} comes from a split of {log.format_item(self.item)}"
+
 
 @kind("split-undone")
 class SplitUndone(Fact):
@@ -188,12 +259,31 @@ class SplitUndone(Fact):
     item: IssueId
     provenance: Provenance
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if (split := SPLITS.of(branch).get(self.item)) is not None:
+            SPLITS.put(branch, self.item, replace(split, undone=self.provenance, underway=True), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{format_provenance(self.provenance)} undid the split of {log.format_item(self.item)}"
+
 
 @kind("split-ended")
 class SplitEnded(Fact):
     """Records that no write of the split of ``item`` is pending any more."""
 
     item: IssueId
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        """Mark a split as no longer underway, and forget the lines for which no issue was filed."""
+        if (split := SPLITS.of(branch).get(self.item)) is not None:
+            SPLITS.put(branch, self.item, replace(split, underway=False), index)
+            PLANS_BEING_FILED.drop(branch, self.item, index)
+        if (served := FILED_LINES.of(branch).get(self.item)) is not None:
+            filed_lines = tuple(line for line in served.lines if line.item)
+            FILED_LINES.put(branch, self.item, replace(served, lines=filed_lines), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"nothing is left to do for the split of {log.format_item(self.item)}"
 
 
 def update_split_part(
@@ -203,113 +293,3 @@ def update_split_part(
     if (split := SPLITS.of(branch).get(plan)) is not None:
         parts = tuple(update(part) if part.key == key else part for part in split.parts)
         SPLITS.put(branch, plan, replace(split, parts=parts), index)
-
-
-def _fold_split_approved(branch: State, fact: SplitApproved, index: Index, now: Instant) -> None:
-    """Store an approved split, and record which lines of the plan its parts are for.
-
-    The lines are recorded before their issues exist, so that they follow edits of the plan from now on.
-    """
-    split = Split(
-        fact.draft,
-        fact.body,
-        fact.provenance,
-        now,
-        fact.parts,
-        dependencies=fact.dependencies,
-        plan_version=fact.plan_version,
-        agent=fact.agent,
-        replaced_title=fact.replaced_title,
-    )
-    SPLITS.put(branch, fact.item, split, index)
-    PLANS_BEING_FILED.put(branch, fact.item, fact.draft, index)
-    PLAN_APPROVERS.put(branch, fact.item, Actor(fact.provenance.by, fact.provenance.login), index)
-    entries = PLAN_ENTRIES.of(branch).get(fact.item)
-    served = FILED_LINES.of(branch).get(fact.item)
-    new_lines = [FiledLine(start, part.key) for part in fact.parts for start in part.lines]
-    if entries is not None and new_lines:
-        earlier_lines = served.lines if served and served.text == entries.text else ()
-        lines = (*(line for line in earlier_lines if line.item), *new_lines)
-        FILED_LINES.put(branch, fact.item, FiledLines(entries.text, lines), index)
-
-
-def _fold_part_linked(branch: State, fact: PartLinked, index: Index, now: Instant) -> None:
-    """Mark a part as linked, and record its new issue for the plan's lines that it serves."""
-    if (split := SPLITS.of(branch).get(fact.item)) is not None:
-        SPLITS.put(branch, fact.item, replace(split, at=now), index)
-        linked = split.get_part(fact.key)
-        if linked.is_in_batch:
-            BATCH_ISSUES.put(branch, fact.new, Batch(fact.item, split.draft, linked.entry), index)
-        if linked.script and not split.undone:
-            approver = Actor(split.by.by, split.by.login)
-            request = RunRequest(approver, linked.script, at=now, is_script=True, copy=linked.copy)
-            RUN_REQUESTS.put(branch, fact.new, request, index)
-            if linked.revert:
-                REVERT_ISSUES.put(branch, fact.new, RevertIssue(linked.revert, approver), index)
-        if split.plan_version and linked.passages:
-            filed = FiledPassages(fact.item, split.plan_version, linked.passages)
-            FILED_PASSAGES.put(branch, fact.new, filed, index)
-    update_split_part(branch, fact.item, fact.key, lambda part: replace(part, linked=True), index)
-    SPLIT_ISSUES.put(branch, fact.new, True, index)
-    if (served := FILED_LINES.of(branch).get(fact.item)) is not None:
-        lines = tuple(FiledLine(line.start, item=fact.new) if line.key == fact.key else line for line in served.lines)
-        FILED_LINES.put(branch, fact.item, replace(served, lines=lines), index)
-
-
-def _fold_part_recognised(branch: State, fact: PartRecognised, index: Index, now: Instant) -> None:
-    """Record a recognised issue as part of a split, with its lines if the plan's text has not changed since."""
-    SPLIT_ISSUES.put(branch, fact.part, False, index)
-    entries = PLAN_ENTRIES.of(branch).get(fact.item)
-    served = FILED_LINES.of(branch).get(fact.item)
-    if entries is not None and entries.text == fact.text and fact.lines:
-        earlier_lines = served.lines if served and served.text == entries.text else ()
-        new_lines = (FiledLine(start, item=fact.part) for start in fact.lines)
-        FILED_LINES.put(branch, fact.item, FiledLines(entries.text, (*earlier_lines, *new_lines)), index)
-
-
-def _fold_split_undone(branch: State, fact: SplitUndone, index: Index, now: Instant) -> None:
-    if (split := SPLITS.of(branch).get(fact.item)) is not None:
-        SPLITS.put(branch, fact.item, replace(split, undone=fact.provenance, underway=True), index)
-
-
-def _fold_split_ended(branch: State, fact: SplitEnded, index: Index, now: Instant) -> None:
-    """Mark a split as no longer underway, and forget the lines for which no issue was filed."""
-    if (split := SPLITS.of(branch).get(fact.item)) is not None:
-        SPLITS.put(branch, fact.item, replace(split, underway=False), index)
-        PLANS_BEING_FILED.drop(branch, fact.item, index)
-    if (served := FILED_LINES.of(branch).get(fact.item)) is not None:
-        filed_lines = tuple(line for line in served.lines if line.item)
-        FILED_LINES.put(branch, fact.item, replace(served, lines=filed_lines), index)
-
-
-def _describe_split_approved(fact: SplitApproved, log: LogFormatter) -> str:
-    parts = ", ".join(f"{part.key} in {log.format_repository(part.repo)}" for part in fact.parts)
-    links = "".join(f"; {log.format_link(dependency.link)}" for dependency in fact.dependencies)
-    return f"draft {fact.draft} splits {log.format_item(fact.item)} into {parts or 'no new issue'}{links}"
-
-
-FOLDS = (
-    FactFold(SplitApproved, _fold_split_approved),
-    FactFold(PartLinked, _fold_part_linked),
-    FactFold(PartRecognised, _fold_part_recognised),
-    FactFold(SplitUndone, _fold_split_undone),
-    FactFold(SplitEnded, _fold_split_ended),
-)
-LOG_DESCRIPTIONS = (
-    LogDescription(SplitApproved, _describe_split_approved),
-    LogDescription(
-        PartLinked,
-        lambda fact, log: f"{fact.key} of the split of {log.format_item(fact.item)} is {log.format_item(fact.new)}",
-    ),
-    LogDescription(
-        PartRecognised,
-        lambda fact, log: f"{log.format_item(fact.part)} comes from a split of {log.format_item(fact.item)}",
-    ),
-    LogDescription(
-        SplitUndone,
-        lambda fact, log: f"{format_provenance(fact.provenance)} undid the split of {log.format_item(fact.item)}",
-    ),
-    LogDescription(
-        SplitEnded, lambda fact, log: f"nothing is left to do for the split of {log.format_item(fact.item)}"
-    ),
-)

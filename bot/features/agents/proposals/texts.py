@@ -17,7 +17,8 @@ from bot.features.agents.proposals.comment import join_field_names
 from bot.features.agents.proposals.earlier_work.waits import describe_waits
 from bot.features.agents.proposals.facts import SPLITS, SplitPart, list_awaited_parts
 from bot.features.plans.drafts.messages import WishNeedsModel
-from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.replies import render_message
 from bot.record.kind import kind
 from bot.record.link import Link
 from bot.record.message import Message
@@ -53,10 +54,17 @@ class SplitRefused(Message):
     draft: DraftId
     mistakes: tuple[SplitMistake, ...]
 
+    def render(self, audience: Audience) -> str:
+        rows = [render_mistake(mistake, audience) for mistake in self.mistakes]
+        return TEXTS[audience.language].refused(draft=self.draft, rows=rows)
+
 
 @kind("empty-plan-closed")
 class EmptyPlanClosed(Message):
     """Says that ecos closes a master issue that it opened, since the split found no work."""
+
+    def render(self, audience: Audience) -> str:
+        return TEXTS[audience.language].empty_plan_closed()
 
 
 @kind("split-not-begun")
@@ -64,6 +72,9 @@ class SplitNotBegun(Message):
     """Says that the item cannot be split, since it is not an open issue."""
 
     failed: ClassVar[bool] = True
+
+    def render(self, audience: Audience) -> str:
+        return TEXTS[audience.language].not_begun()
 
 
 @kind("split-undoing")
@@ -76,6 +87,16 @@ class SplitUndoing(Message):
     """The issues that the split has filed so far."""
     only_links: bool = False
     ends_order: bool = False
+
+    def render(self, audience: Audience) -> str:
+        names = Markdown(", ").join(map(audience.render_item_link, self.filed))
+        return TEXTS[audience.language].undoing(
+            draft=self.draft,
+            names=names,
+            name=audience.render_item_link(self.item),
+            only_links=self.only_links,
+            ends_order=self.ends_order,
+        )
 
 
 @kind("split-reported")
@@ -91,6 +112,36 @@ class SplitReported(Message):
     """Whether the plan is not a master issue."""
     links: tuple[Link, ...] = ()
     """The dependencies between existing issues that were linked, or unlinked if the split is ``undone``."""
+
+    def render(self, audience: Audience) -> str:
+        texts = TEXTS[audience.language]
+        rows: list[Markdown] = []
+        if self.undone:
+            rows += (
+                texts.undone_part(name=audience.render_item_link(part.item), closed=part.closed)
+                for part in self.parts
+                if part.item
+            )
+        else:
+            rows += _render_filed_entries(self.parts, audience)
+        for link in self.links:
+            if audience.can_see_item(link.source) and audience.can_see_item(link.target):
+                waiting = audience.render_item_link(link.source)
+                blocker = audience.render_item_link(link.target)
+                rows.append(texts.linked(waiting=waiting, blocker=blocker, undone=self.undone))
+        if not self.undone:
+            plans = [plan for plan, split in SPLITS.of(audience.state).items() if split.draft == self.draft]
+            needs = {part.entry: part.waits_for for part in self.parts if part.item}
+            rows += describe_waits(needs, plans, audience, is_proposed=False)
+        return texts.reported(
+            draft=self.draft,
+            rows=rows,
+            undone=self.undone,
+            any=any(part.item for part in self.parts),
+            links=bool(self.links),
+            untracked=self.untracked,
+            is_revert=any(part.revert for part in self.parts),
+        )
 
 
 def render_split_problem(
@@ -122,22 +173,6 @@ def _name_entry(key: str, repo: RepoId | None, audience: Audience) -> str:
     return Markdown(f"{key} ({name})") if key else name
 
 
-def _render_split_refused(message: SplitRefused, audience: Audience) -> str:
-    rows = [render_mistake(mistake, audience) for mistake in message.mistakes]
-    return TEXTS[audience.language].refused(draft=message.draft, rows=rows)
-
-
-def _render_split_undoing(message: SplitUndoing, audience: Audience) -> str:
-    names = Markdown(", ").join(map(audience.render_item_link, message.filed))
-    return TEXTS[audience.language].undoing(
-        draft=message.draft,
-        names=names,
-        name=audience.render_item_link(message.item),
-        only_links=message.only_links,
-        ends_order=message.ends_order,
-    )
-
-
 def _render_filed_entries(parts: Sequence[SplitPart], audience: Audience) -> Iterator[Markdown]:
     """Yield a row with the issues of each entry, and one for each reason why some were not filed."""
     texts = TEXTS[audience.language]
@@ -159,37 +194,6 @@ def _render_filed_entries(parts: Sequence[SplitPart], audience: Audience) -> Ite
             )
 
 
-def _render_split_report(message: SplitReported, audience: Audience) -> str:
-    texts = TEXTS[audience.language]
-    rows: list[Markdown] = []
-    if message.undone:
-        rows += (
-            texts.undone_part(name=audience.render_item_link(part.item), closed=part.closed)
-            for part in message.parts
-            if part.item
-        )
-    else:
-        rows += _render_filed_entries(message.parts, audience)
-    for link in message.links:
-        if audience.can_see_item(link.source) and audience.can_see_item(link.target):
-            waiting = audience.render_item_link(link.source)
-            blocker = audience.render_item_link(link.target)
-            rows.append(texts.linked(waiting=waiting, blocker=blocker, undone=message.undone))
-    if not message.undone:
-        plans = [plan for plan, split in SPLITS.of(audience.state).items() if split.draft == message.draft]
-        needs = {part.entry: part.waits_for for part in message.parts if part.item}
-        rows += describe_waits(needs, plans, audience, is_proposed=False)
-    return texts.reported(
-        draft=message.draft,
-        rows=rows,
-        undone=message.undone,
-        any=any(part.item for part in message.parts),
-        links=bool(message.links),
-        untracked=message.untracked,
-        is_revert=any(part.revert for part in message.parts),
-    )
-
-
 def explain_splits(item: IssueId, audience: Audience) -> Iterator[str]:
     """Yield sentences on the last split of ``item``, and on the split that ``item`` comes from."""
     texts = TEXTS[audience.language]
@@ -204,14 +208,6 @@ def explain_splits(item: IssueId, audience: Audience) -> Iterator[str]:
             yield texts.from_split(name=audience.render_item_link(plan), draft=split.draft, login=split.by.login)
 
 
-MESSAGE_RENDERERS = (
-    MessageRenderer(SplitRefused, _render_split_refused),
-    MessageRenderer(EmptyPlanClosed, lambda _, audience: TEXTS[audience.language].empty_plan_closed()),
-    MessageRenderer(SplitNotBegun, lambda _, audience: TEXTS[audience.language].not_begun()),
-    MessageRenderer(
-        WishNeedsModel,
-        lambda _, audience: TEXTS[audience.language].wish_needs_model(is_practice=audience.state.is_practice),
-    ),
-    MessageRenderer(SplitUndoing, _render_split_undoing),
-    MessageRenderer(SplitReported, _render_split_report),
-)
+@render_message.register
+def _render_wish_needs_model(message: WishNeedsModel, audience: Audience) -> str:
+    return TEXTS[audience.language].wish_needs_model(is_practice=audience.state.is_practice)

@@ -50,7 +50,7 @@ from bot.orchestrator.inputs.command_answer import (
 from bot.orchestrator.inputs.correction import compute_command_digest
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.audience import Audience
 from bot.record.detail import FeatureDetail
 from bot.record.inbound import DashboardCommandSubmitted, TerminalCommandSubmitted
 from bot.record.kind import Fact, kind
@@ -125,6 +125,16 @@ class RepairRefused(Message):
 
     item: IssueId
 
+    def render(self, audience: Audience) -> str:
+        name = audience.render_item_link(self.item) if audience.can_see_item(self.item) else ""
+        pulls = _list_candidate_pulls(self.item, audience.state) if name else []
+        item = audience.state.items.get(self.item) if name else None
+        if item and item.kind is ItemKind.PULL_REQUEST and not item.is_open_pull:
+            return TEXTS[audience.language].too_late(name=name, is_merged=item.state is ItemState.MERGED)
+        if len(pulls) == 1 and is_open_issue_in_served_repo(self.item, audience.state):
+            return TEXTS[audience.language].too_early(name=name)
+        return add_merge_reminder(TEXTS[audience.language].refused(name=name), pulls, audience)
+
 
 @kind("repair-waits")
 class RepairWaits(Message):
@@ -134,10 +144,17 @@ class RepairWaits(Message):
 
     item: IssueId
 
+    def render(self, audience: Audience) -> str:
+        name = audience.render_item_link(self.item) if audience.can_see_item(self.item) else ""
+        return TEXTS[audience.language].waits(name=name)
+
 
 @kind("repair-stops-merge")
 class RepairStopsMerge(Message):
     """The reply that the repair was recorded, and stops the request to merge its pull request."""
+
+    def render(self, audience: Audience) -> str:
+        return TEXTS[audience.language].stops_merge()
 
 
 @kind("remark-noted")
@@ -148,10 +165,17 @@ class RemarkNoted(Message):
     is_at_work: bool
     """Whether an attempt runs, whose work that agent will go on from."""
 
+    def render(self, audience: Audience) -> str:
+        name = audience.render_item_link(self.item) if audience.can_see_item(self.item) else ""
+        return TEXTS[audience.language].noted(name=name, is_at_work=self.is_at_work)
+
 
 @kind("script-runs-again")
 class ScriptRunsAgain(Message):
     """The reply on the terminal that the repair was recorded, and that a script does it and no agent."""
+
+    def render(self, audience: Audience) -> str:
+        return TEXTS[audience.language].script_runs_again()
 
 
 def _parse_repair_arguments(filling: ArgumentParser) -> Repair:
@@ -488,27 +512,6 @@ def list_request_read_keys(item: IssueId, pull: IssueId, state: State) -> Iterat
             yield from map(make_item_key, find_reachable(part, work.find_containing_items))
 
 
-def _render_repair_refused(message: RepairRefused, audience: Audience) -> str:
-    name = audience.render_item_link(message.item) if audience.can_see_item(message.item) else ""
-    pulls = _list_candidate_pulls(message.item, audience.state) if name else []
-    item = audience.state.items.get(message.item) if name else None
-    if item and item.kind is ItemKind.PULL_REQUEST and not item.is_open_pull:
-        return TEXTS[audience.language].too_late(name=name, is_merged=item.state is ItemState.MERGED)
-    if len(pulls) == 1 and is_open_issue_in_served_repo(message.item, audience.state):
-        return TEXTS[audience.language].too_early(name=name)
-    return add_merge_reminder(TEXTS[audience.language].refused(name=name), pulls, audience)
-
-
-def _render_remark_noted(message: RemarkNoted, audience: Audience) -> str:
-    name = audience.render_item_link(message.item) if audience.can_see_item(message.item) else ""
-    return TEXTS[audience.language].noted(name=name, is_at_work=message.is_at_work)
-
-
-def _render_repair_waits(message: RepairWaits, audience: Audience) -> str:
-    name = audience.render_item_link(message.item) if audience.can_see_item(message.item) else ""
-    return TEXTS[audience.language].waits(name=name)
-
-
 COMMAND_HANDLER = CommandHandler(
     Repair,
     _handle_repair_with_consent,
@@ -520,10 +523,3 @@ COMMAND_HANDLER = CommandHandler(
     ),
 )
 NEEDS = DecisionNeeds(lambda *_: (), ask=_gather_details)
-MESSAGE_RENDERERS = (
-    MessageRenderer(RepairRefused, _render_repair_refused),
-    MessageRenderer(RepairStopsMerge, lambda _, audience: TEXTS[audience.language].stops_merge()),
-    MessageRenderer(RemarkNoted, _render_remark_noted),
-    MessageRenderer(RepairWaits, _render_repair_waits),
-    MessageRenderer(ScriptRunsAgain, lambda _, audience: TEXTS[audience.language].script_runs_again()),
-)

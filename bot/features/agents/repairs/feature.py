@@ -3,15 +3,11 @@
 Their rule runs after the rule that records branches, since it reads the branches.
 """
 
-from bot.features.agents.claims.of_repairs import facts
 from bot.features.agents.repairs import (
     commands,
     edits,
-    persons_pulls,
     remark_comments,
     remarks,
-    replies,
-    script_reruns,
     tracking,
     watcher,
 )
@@ -22,10 +18,7 @@ from bot.state.feature_tables.repairs import MERGED_PULL_MAKERS, REPAIRS
 REPAIRING = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
-    folds=(*facts.FOLDS, *script_reruns.FOLDS),
     tables=(REPAIRS, MERGED_PULL_MAKERS),
-    message_renderers=(*commands.MESSAGE_RENDERERS, persons_pulls.MESSAGE_RENDERER, replies.MESSAGE_RENDERER),
-    log_descriptions=(*facts.LOG_DESCRIPTIONS, remarks.LOG_DESCRIPTION, *script_reruns.LOG_DESCRIPTIONS),
     write_kinds=(remark_comments.WRITE_KIND,),
     rules=(tracking.track_repairs, watcher.decide_recount, remarks.decide_remarks, edits.follow_edit),
     workers=(watcher.RepairWatcher,),

@@ -14,7 +14,7 @@ from bot.github.pulls import Send
 from bot.orchestrator.decide.writer_trust import is_known_untrusted
 from bot.orchestrator.inputs.decision_needs import GatherRequest, GatherSources, ask_github
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.audience import Audience
 from bot.record.detail import FeatureDetail
 from bot.record.kind import kind
 from bot.record.message import Message
@@ -59,6 +59,11 @@ class PushRefused(Message):
 
     item: IssueId
     obstacle: PushObstacle
+
+    def render(self, audience: Audience) -> str:
+        name = audience.render_item_link(self.item) if audience.can_see_item(self.item) else ""
+        refusal = explain_obstacle(self.obstacle, name, audience.language)
+        return add_merge_reminder(refusal, [self.item] if name else [], audience)
 
 
 def find_request_obstacle(
@@ -111,12 +116,3 @@ def add_merge_reminder(refusal: str, pulls: Iterable[IssueId], audience: Audienc
     if any(is_awaiting_merge(pull, audience.state) for pull in pulls):
         return f"{refusal} {TEXTS[audience.language].still_merging()}"
     return refusal
-
-
-def _render_refusal(message: PushRefused, audience: Audience) -> str:
-    name = audience.render_item_link(message.item) if audience.can_see_item(message.item) else ""
-    refusal = explain_obstacle(message.obstacle, name, audience.language)
-    return add_merge_reminder(refusal, [message.item] if name else [], audience)
-
-
-MESSAGE_RENDERER = MessageRenderer(PushRefused, _render_refusal)

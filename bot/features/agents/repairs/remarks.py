@@ -12,10 +12,10 @@ from bot.orchestrator.inputs.command_answer import build_submitter_provenance
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription
 from bot.record.fact import Fact, TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import kind
+from bot.record.log_text import LogFormatter
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.snapshots import Actor
 from bot.record.text import Span
@@ -51,6 +51,9 @@ class RemarksSubmitted(FeatureInbound):
     remarks: tuple[SentRemark, ...]
     renewed_keys: tuple[str, ...] = ()
     """The open requests that the person makes again, since their repair may have been stopped or given up."""
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{self.by.login} sent remarks on {log.format_item(self.item)}"
 
 
 def decide_remarks(inbound: Inbound, situation: Situation) -> Decision:
@@ -137,6 +140,3 @@ async def _gather_details(request: GatherRequest, sources: GatherSources) -> Gat
 
 
 NEEDS = DecisionNeeds(_list_read_keys, _list_users_to_authorize, _gather_details)
-LOG_DESCRIPTION = LogDescription(
-    RemarksSubmitted, lambda sent, log: f"{sent.by.login} sent remarks on {log.format_item(sent.item)}"
-)

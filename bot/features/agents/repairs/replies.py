@@ -9,7 +9,7 @@ from bot.features.agents.claims.of_repairs.facts import RepairNoted, RepairsReco
 from bot.features.agents.claims.of_repairs.second_run import doubt_failures
 from bot.features.agents.repairs.remark_comments import PostRemark
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
-from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.audience import Audience
 from bot.record.action import Action, Reply
 from bot.record.clients import REMARK_REASONS
 from bot.record.kind import Fact, kind
@@ -34,6 +34,15 @@ class ReplyPosted(Message):
     item: IssueId
     agent: str
     text: TextId
+
+    def render(self, audience: Audience) -> str:
+        is_visible = audience.can_see_item(self.item)
+        words = audience.words(self.text) if is_visible else None
+        return TEXTS[audience.language].reply(
+            agent=self.agent,
+            issue=audience.render_item_link(self.item) if is_visible else "",
+            lines=(words or "").splitlines(),
+        )
 
 
 def settle_remarks(issue: IssueId, pull: IssueId, state: State, now: Instant) -> Iterator[Fact]:
@@ -84,16 +93,3 @@ def _list_handed_remarks(pull: IssueId, state: State) -> list[Request]:
 def choose_reply_thread(thread: IssueId | None, pull: IssueId, state: State) -> IssueId:
     """Return the ``thread`` of a remark, unless its readers may not see the code of ``pull``."""
     return thread if thread and thread in state.items and may_show_code(state, pull.repo, thread.repo) else pull
-
-
-def _render_reply(message: ReplyPosted, audience: Audience) -> str:
-    is_visible = audience.can_see_item(message.item)
-    words = audience.words(message.text) if is_visible else None
-    return TEXTS[audience.language].reply(
-        agent=message.agent,
-        issue=audience.render_item_link(message.item) if is_visible else "",
-        lines=(words or "").splitlines(),
-    )
-
-
-MESSAGE_RENDERER = MessageRenderer(ReplyPosted, _render_reply)

@@ -6,15 +6,14 @@ request gives it to agents.
 
 from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.features.agents.claims.hold_facts import QuestionAnswered
-from bot.orchestrator.say.log_text import LogDescription
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.record.reverts import REVERT_PROFILE
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason, find_intervention_reason
 from bot.state.feature_tables.holds import QuestionAnswer
 from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS, find_kept_workflows
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, RunRequest, find_script
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 
 
@@ -24,6 +23,12 @@ class KeptResultDiscarded(Fact):
 
     item: IssueId
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        KEPT_WORKFLOWS.drop(branch, self.item, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the script of {log.format_item(self.item)} is to run again"
+
 
 @kind("revert-given-to-agents")
 class RevertGivenToAgents(Fact):
@@ -31,6 +36,12 @@ class RevertGivenToAgents(Fact):
 
     item: IssueId
     by: Actor
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        RUN_REQUESTS.put(branch, self.item, RunRequest(self.by, at=now), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{self.by.login} gave the revert {log.format_item(self.item)} to agents"
 
 
 def can_give_revert_to_agents(issue: IssueId, state: State) -> bool:
@@ -57,22 +68,3 @@ def rerun_script(issue: IssueId, login: str, state: State, now: Instant) -> Fact
     if find_kept_workflows(issue, state):
         return KeptResultDiscarded(issue)
     return QuestionAnswered(issue, QuestionAnswer(login, now))
-
-
-def _fold_discarded(branch: State, fact: KeptResultDiscarded, index: Index, now: Instant) -> None:
-    KEPT_WORKFLOWS.drop(branch, fact.item, index)
-
-
-def _fold_given(branch: State, fact: RevertGivenToAgents, index: Index, now: Instant) -> None:
-    RUN_REQUESTS.put(branch, fact.item, RunRequest(fact.by, at=now), index)
-
-
-FOLDS = (FactFold(KeptResultDiscarded, _fold_discarded), FactFold(RevertGivenToAgents, _fold_given))
-LOG_DESCRIPTIONS = (
-    LogDescription(
-        KeptResultDiscarded, lambda fact, log: f"the script of {log.format_item(fact.item)} is to run again"
-    ),
-    LogDescription(
-        RevertGivenToAgents, lambda fact, log: f"{fact.by.login} gave the revert {log.format_item(fact.item)} to agents"
-    ),
-)

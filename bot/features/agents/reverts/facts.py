@@ -5,14 +5,13 @@ from hashlib import sha256
 
 from bot.basics.record import Record, replace
 from bot.basics.vocabulary import DraftId, Index, Instant, IssueId, RepoId
-from bot.orchestrator.say.log_text import LogDescription
 from bot.record.detail import FeatureDetail
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.record.reverts import RevertTask
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.reverts import REVERT_ISSUES
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 
@@ -135,6 +134,9 @@ class RevertConfirmed(FeatureInbound):
     by: Actor
     listed: RevertList
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"{self.by.login} asked to revert {log.format_item(self.item)}"
+
 
 @kind("revert-advanced")
 class RevertAdvanced(FeatureInbound):
@@ -144,6 +146,9 @@ class RevertAdvanced(FeatureInbound):
     draft: DraftId
     stage: RevertStage
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"a write for the revert of {log.format_item(self.item)} has ended"
+
 
 @kind("revert-merge-seen")
 class RevertMergeSeen(FeatureInbound):
@@ -151,6 +156,9 @@ class RevertMergeSeen(FeatureInbound):
 
     item: IssueId
     undone: tuple[IssueId, ...]
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the revert {log.format_item(self.item)} is done"
 
 
 @kind("revert-reversal-seen")
@@ -160,16 +168,35 @@ class RevertReversalSeen(FeatureInbound):
     item: IssueId
     by: IssueId
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"{log.format_item(self.by)} has reverted {log.format_item(self.item)}"
+
 
 @kind("revert-plan-changed")
 class RevertPlanChanged(Fact):
     item: IssueId
     plan: RevertPlan
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        REVERT_PLANS.put(branch, self.item, self.plan, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the revert of {log.format_item(self.item)}: {self.plan.stage.value}"
+
 
 @kind("revert-merged")
 class RevertMerged(Fact):
     item: IssueId
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if row := REVERT_ISSUES.of(branch).get(self.item):
+            REVERT_ISSUES.put(branch, self.item, replace(row, is_merged=True), index)
+            for issue in row.task.issues:  # It may have taken back another revert.
+                if earlier := REVERT_ISSUES.of(branch).get(issue):
+                    REVERT_ISSUES.put(branch, issue, replace(earlier, is_merged=False), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the work that {log.format_item(self.item)} takes back is out"
 
 
 @kind("revert-reversed")
@@ -178,41 +205,9 @@ class RevertReversed(Fact):
 
     item: IssueId
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if row := REVERT_ISSUES.of(branch).get(self.item):
+            REVERT_ISSUES.put(branch, self.item, replace(row, is_merged=False), index)
 
-def _fold_plan_changed(branch: State, fact: RevertPlanChanged, index: Index, now: Instant) -> None:
-    REVERT_PLANS.put(branch, fact.item, fact.plan, index)
-
-
-def _fold_merged(branch: State, fact: RevertMerged, index: Index, now: Instant) -> None:
-    if row := REVERT_ISSUES.of(branch).get(fact.item):
-        REVERT_ISSUES.put(branch, fact.item, replace(row, is_merged=True), index)
-        for issue in row.task.issues:  # It may have taken back another revert.
-            if earlier := REVERT_ISSUES.of(branch).get(issue):
-                REVERT_ISSUES.put(branch, issue, replace(earlier, is_merged=False), index)
-
-
-def _fold_reversed(branch: State, fact: RevertReversed, index: Index, now: Instant) -> None:
-    if row := REVERT_ISSUES.of(branch).get(fact.item):
-        REVERT_ISSUES.put(branch, fact.item, replace(row, is_merged=False), index)
-
-
-FOLDS = (
-    FactFold(RevertPlanChanged, _fold_plan_changed),
-    FactFold(RevertMerged, _fold_merged),
-    FactFold(RevertReversed, _fold_reversed),
-)
-LOG_DESCRIPTIONS = (
-    LogDescription(RevertConfirmed, lambda call, log: f"{call.by.login} asked to revert {log.format_item(call.item)}"),
-    LogDescription(
-        RevertAdvanced, lambda news, log: f"a write for the revert of {log.format_item(news.item)} has ended"
-    ),
-    LogDescription(RevertMergeSeen, lambda news, log: f"the revert {log.format_item(news.item)} is done"),
-    LogDescription(
-        RevertPlanChanged, lambda fact, log: f"the revert of {log.format_item(fact.item)}: {fact.plan.stage.value}"
-    ),
-    LogDescription(RevertMerged, lambda fact, log: f"the work that {log.format_item(fact.item)} takes back is out"),
-    LogDescription(
-        RevertReversalSeen, lambda news, log: f"{log.format_item(news.by)} has reverted {log.format_item(news.item)}"
-    ),
-    LogDescription(RevertReversed, lambda fact, log: f"the revert {log.format_item(fact.item)} is taken back"),
-)
+    def describe(self, log: LogFormatter) -> str:
+        return f"the revert {log.format_item(self.item)} is taken back"

@@ -1,6 +1,6 @@
 """Declares the feature that takes merged work back."""
 
-from bot.features.agents.reverts import commands, facts, opening, rules, texts
+from bot.features.agents.reverts import commands, facts, opening, rules
 from bot.features.agents.reverts.watcher import RevertWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.reverts import REVERT_ISSUES
@@ -8,10 +8,7 @@ from bot.state.feature_tables.reverts import REVERT_ISSUES
 REVERTING = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
-    folds=facts.FOLDS,
     tables=(facts.REVERT_PLANS, REVERT_ISSUES),
-    message_renderers=texts.MESSAGE_RENDERERS,
-    log_descriptions=facts.LOG_DESCRIPTIONS,
     write_kinds=(opening.WRITE,),
     receipt_handlers=(opening.RECEIPT,),
     rules=(rules.decide_reverts,),

@@ -10,7 +10,7 @@ from bot.features.agents.reverts.reverted_work import (
     list_plans_to_revert_again,
     list_restoring_plans,
 )
-from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.audience import Audience
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.state.feature_tables.pull_tests import get_pull_tests
@@ -29,12 +29,30 @@ class RevertAnswered(Message):
     listed: RevertList
     has_begun: bool = False
 
+    def render(self, audience: Audience) -> str:
+        listed = self.listed
+        language = audience.language
+        if self.has_begun:
+            # The person may have confirmed without a look at the list, and must still learn what stays.
+            begun = TEXTS[language].begun(pulls=_name_items(listed.list_pulls(), audience))
+            return "\n\n".join((begun, *_describe_what_stays(listed, audience, language)))
+        steps = describe_steps(listed, audience, language)
+        numbered = "\n".join(f"{position}. {step}" for position, step in enumerate(steps, start=1))
+        paragraphs = [numbered, *describe_effects(listed, audience, language)]
+        if not listed.refusal and audience.can_see_item(listed.item):
+            paragraphs.insert(0, TEXTS[language].confirm(name=str(get_issue_ref(audience.state, listed.item))))
+        return "\n\n".join(filter(None, paragraphs))
+
 
 @kind("revert-opened")
 class RevertOpened(Message):
     """Tells the thread of the reverted item which plan takes it back, or that none could be opened."""
 
     master: IssueId | None
+
+    def render(self, audience: Audience) -> str:
+        say = TEXTS[audience.language]
+        return say.opened(plan=_name_items([self.master], audience)) if self.master else say.not_opened()
 
 
 @kind("work-reverted")
@@ -46,6 +64,17 @@ class WorkReverted(Message):
     """Whether ``revert`` has instead brought the work back, by taking back the revert of it."""
     item: IssueId | None = None
     """The issue or plan that now counts as dropped."""
+
+    def render(self, audience: Audience) -> str:
+        say = TEXTS[audience.language]
+        revert = _name_items([self.revert], audience)
+        item = self.item
+        if self.is_back:
+            return say.work_is_back(revert=revert)
+        is_plan = item is not None and bool(audience.work.find_child_work_items(item))
+        revert_plan = _name_items([find_revert_plan(self.revert, audience.work)], audience) if is_plan else ""
+        others = _name_items(list_items_to_reopen(item, audience.work) if item else (), audience)
+        return say.reverted(revert=revert_plan or revert, is_plan=is_plan, others=others)
 
 
 def describe_steps(listed: RevertList, audience: Audience, language: Language) -> list[Markdown]:
@@ -123,42 +152,3 @@ def _list_visible_parts(listed: RevertList, audience: Audience) -> list[Reposito
 def _name_items(items: Iterable[IssueId | None], audience: Audience) -> Markdown:
     visible = (item for item in items if item and audience.can_see_item(item))
     return Markdown(", ").join(map(audience.render_item_link, visible))
-
-
-def _render_answer(message: RevertAnswered, audience: Audience) -> str:
-    listed = message.listed
-    language = audience.language
-    if message.has_begun:
-        # The person may have confirmed without a look at the list, and must still learn what stays.
-        begun = TEXTS[language].begun(pulls=_name_items(listed.list_pulls(), audience))
-        return "\n\n".join((begun, *_describe_what_stays(listed, audience, language)))
-    steps = describe_steps(listed, audience, language)
-    numbered = "\n".join(f"{position}. {step}" for position, step in enumerate(steps, start=1))
-    paragraphs = [numbered, *describe_effects(listed, audience, language)]
-    if not listed.refusal and audience.can_see_item(listed.item):
-        paragraphs.insert(0, TEXTS[language].confirm(name=str(get_issue_ref(audience.state, listed.item))))
-    return "\n\n".join(filter(None, paragraphs))
-
-
-def _render_opened(message: RevertOpened, audience: Audience) -> str:
-    say = TEXTS[audience.language]
-    return say.opened(plan=_name_items([message.master], audience)) if message.master else say.not_opened()
-
-
-def _render_reverted(message: WorkReverted, audience: Audience) -> str:
-    say = TEXTS[audience.language]
-    revert = _name_items([message.revert], audience)
-    item = message.item
-    if message.is_back:
-        return say.work_is_back(revert=revert)
-    is_plan = item is not None and bool(audience.work.find_child_work_items(item))
-    revert_plan = _name_items([find_revert_plan(message.revert, audience.work)], audience) if is_plan else ""
-    others = _name_items(list_items_to_reopen(item, audience.work) if item else (), audience)
-    return say.reverted(revert=revert_plan or revert, is_plan=is_plan, others=others)
-
-
-MESSAGE_RENDERERS = (
-    MessageRenderer(RevertAnswered, _render_answer),
-    MessageRenderer(RevertOpened, _render_opened),
-    MessageRenderer(WorkReverted, _render_reverted),
-)

@@ -9,6 +9,7 @@ from bot.features.agents.runs.fault_backoff import apply_base_result, update_bac
 from bot.record.clients import INTERRUPTIONS, NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.state.feature_tables.accounts import (
     PROFILE_ACCOUNTS,
     PROFILES_PLACEHOLDER_ITEM,
@@ -34,7 +35,6 @@ from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS, WorkflowDiff
 from bot.state.feature_tables.pull_tests import CommitResult
 from bot.state.feature_tables.pushed_commits import PushedCommit
 from bot.state.feature_tables.run_requests import find_script
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 
 
@@ -73,6 +73,9 @@ class StartCalled(FeatureInbound):
     chain: tuple[str, ...] = ()
     """The runner's profile and its fallbacks, if it has any. The agent of ``by`` is one of them."""
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"a runner of {self.by} asked for {log.format_item(self.item)}"
+
 
 @kind("beat-called")
 class BeatCalled(FeatureInbound):
@@ -85,6 +88,9 @@ class BeatCalled(FeatureInbound):
     cost: int | None
     digest: str | None = None
     """The digest of a new access token for the agent. It is set when a runner resumes the attempt."""
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"a runner of {self.profile} still works on {log.format_item(self.item)}"
 
 
 @kind("end-called")
@@ -121,6 +127,9 @@ class EndCalled(FeatureInbound):
     foreign_head: str = ""
     """The commit up to which ``question`` asks whether a script may replace a person's work."""
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"the attempt of {self.profile} at {log.format_item(self.item)} is over"
+
 
 @kind("base-called")
 class BaseCalled(FeatureInbound):
@@ -132,6 +141,9 @@ class BaseCalled(FeatureInbound):
     failure: AgentAttemptEnding | None
     """How the base branch failed, or None if it passed."""
     item: IssueId = PROFILES_PLACEHOLDER_ITEM
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"a runner of {self.profile} tried a base branch again"
 
 
 @kind("limits-called")
@@ -145,6 +157,9 @@ class LimitsCalled(FeatureInbound):
     by_agent: bool
     """Whether the call came with an agent's token. An agent may only tighten its limits."""
     item: IssueId = PROFILES_PLACEHOLDER_ITEM
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"somebody asked to change the limits of {self.profile}"
 
 
 @kind("attempt-begun")
@@ -160,6 +175,21 @@ class AttemptBegun(Fact):
     """The skills that the runner has declared."""
     chain: tuple[str, ...] = ()
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        run = get_run_for_next_attempt(self.item, branch, now).continue_with(self.attempt.profile, self.chain)
+        attempt = replace(self.attempt, token=index)
+        attempts = (*run.attempts, attempt)[-MAX_ATTEMPTS_KEPT:]
+        AGENT_RUNS.put(branch, self.item, replace(run, attempts=attempts), index)
+        if (kept := KEPT_WORKFLOWS.of(branch).get(self.item)) and kept.approved_at is None:
+            KEPT_WORKFLOWS.drop(branch, self.item, index)  # Something else was asked for, or nothing would have begun.
+        account = get_profile_account(attempt.profile, branch)
+        running = (*account.running, replace(self.booking, token=index))
+        account = replace(account, declared=self.booking.declared, running=running)
+        PROFILE_ACCOUNTS.put(branch, attempt.profile, account, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{self.attempt.profile} began attempt {self.attempt.number} at {log.format_item(self.item)}"
+
 
 @kind("attempt-reported")
 class AttemptReported(Fact):
@@ -168,6 +198,12 @@ class AttemptReported(Fact):
     item: IssueId
     profile: str
     booking: AttemptBooking
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        store_attempt_booking(branch, self.profile, self.booking, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the agent at {log.format_item(self.item)} ran for {self.booking.time // 1000} s"
 
 
 @kind("attempt-ended")
@@ -190,6 +226,33 @@ class AttemptEnded(Fact):
     set_up_fault: SetUpFault | None = None
     reply: TextId | None = None
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if (booking := find_booking(self.profile, self.token, branch)) is None:
+            return
+        account = get_profile_account(self.profile, branch)
+        run = AGENT_RUNS.of(branch).get(self.item)
+        # An agent that fails may still cost money that it does not report, so the day's attempts limit its tries.
+        counts_today = self.ending not in NOT_STARTED_ENDINGS or self.ending is AgentAttemptEnding.AGENT_FAILED
+        if self.pull and self.item in KEPT_WORKFLOWS.of(branch):
+            KEPT_WORKFLOWS.drop(branch, self.item, index)
+            counts_today = self.time > 0  # The day has counted the attempt that did the approved work.
+        use = Usage(int(counts_today), 0, self.time, self.cost or 0)
+        is_opened = self.pull and run and is_newly_opened(self.pull, self.item, run, branch)
+        account = replace(
+            account,
+            pause=update_pause(account.pause, self.item, self.ending, now),
+            running=tuple(other for other in account.running if other != booking),
+            backoffs=update_backoffs(account, booking, self.ending, now, self.set_up_fault),
+            opened=account.opened + bool(is_opened),
+        )
+        PROFILE_ACCOUNTS.put(branch, self.profile, account, index)
+        charge_profile(branch, self.profile, use, index, now)
+        if run is not None:
+            AGENT_RUNS.put(branch, self.item, apply_attempt_end(run, self, booking.is_repair, now), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the attempt at {log.format_item(self.item)} ended: {self.ending.value}"
+
 
 @kind("attempt-charged")
 class AttemptCharged(Fact):
@@ -199,6 +262,33 @@ class AttemptCharged(Fact):
     profile: str
     token: Index
     cost: int
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        """Replace the recorded cost of an ended attempt with the cost that its runner reported later.
+
+        A higher cost counts against the limits at once. A lower cost is refunded only to those totals that are
+        sure to still include the earlier estimate.
+        """
+        run = AGENT_RUNS.of(branch).get(self.item)
+        if run is None or (old_attempt := find_attempt(run, self.profile, self.token)) is None:
+            return
+        cost_change = Usage(cost=self.cost - (old_attempt.cost or 0))
+        new_attempt = replace(old_attempt, cost=self.cost, estimated=False)
+        counts_against_limit = cost_change.cost > 0 or old_attempt is run.attempts[-1] or run.used == run.total
+        run = replace(
+            run,
+            attempts=tuple(new_attempt if attempt is old_attempt else attempt for attempt in run.attempts),
+            total=run.total + cost_change,
+        )
+        if counts_against_limit:
+            run = run.change_used(self.profile, lambda used: used + cost_change)
+        AGENT_RUNS.put(branch, self.item, run, index)
+        day = max(get_profile_account(self.profile, branch).day, now // DAY)
+        if cost_change.cost > 0 or (old_attempt.ended or 0) // DAY == day:
+            charge_profile(branch, self.profile, cost_change, index, now)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the cost of an attempt at {log.format_item(self.item)} came after its end"
 
 
 @kind("attempt-given-back")
@@ -212,6 +302,22 @@ class AttemptGivenBack(Fact):
     profile: str
     token: Index
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        run = AGENT_RUNS.of(branch).get(self.item)
+        if run is None or (old_attempt := find_attempt(run, self.profile, self.token)) is None:
+            return
+        new_attempt = replace(old_attempt, ending=AgentAttemptEnding.AGENT_FAILED, broke_off=False)
+        run = replace(
+            run,
+            attempts=tuple(new_attempt if attempt is old_attempt else attempt for attempt in run.attempts),
+            total=_subtract_attempt(run.total, old_attempt),
+        )
+        run = run.change_used(self.profile, lambda used: _subtract_attempt(used, old_attempt))
+        AGENT_RUNS.put(branch, self.item, run, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"an attempt at {log.format_item(self.item)} does not count, since {self.profile} fails on any task"
+
 
 @kind("base-tried")
 class BaseTried(Fact):
@@ -222,6 +328,14 @@ class BaseTried(Fact):
     repo: RepoId
     failure: AgentAttemptEnding | None
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        account = get_profile_account(self.profile, branch)
+        backoffs = apply_base_result(account, self.runner, self.repo, self.failure, now)
+        PROFILE_ACCOUNTS.put(branch, self.profile, replace(account, backoffs=backoffs), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the base branch {'still fails' if self.failure else 'passes again'}"
+
 
 @kind("run-held")
 class RunLeftToPerson(Fact):
@@ -229,6 +343,13 @@ class RunLeftToPerson(Fact):
 
     item: IssueId
     need: InterventionReason
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        run = AGENT_RUNS.of(branch).get(self.item, Run(now))
+        AGENT_RUNS.put(branch, self.item, replace(run, need=self.need), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"runners leave {log.format_item(self.item)} to a person: {self.need.value}"
 
 
 @kind("limits-chosen")
@@ -239,6 +360,15 @@ class LimitsChosen(Fact):
     chosen: LimitSettings
     paused: bool | None
     """True pauses the profile, False resumes it and also ends its backoffs, and None changes nothing."""
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        account = replace(get_profile_account(self.profile, branch), chosen=self.chosen)
+        if self.paused is not None:
+            account = replace(account, pause=ProfilePause() if self.paused else None, backoffs=())
+        PROFILE_ACCOUNTS.put(branch, self.profile, account, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the limits or the pause of {self.profile} changed"
 
 
 def get_run_for_next_attempt(item: IssueId, state: State, now: Instant) -> Run:
@@ -269,48 +399,6 @@ def prepare_run(item: IssueId, pull: IssueId | None, state: State, now: Instant)
         return run
     repairs = count_failed_repairs(pull, state).counted_repairs
     return run.recount_repairs(repairs) if repairs < run.used.repairs else run
-
-
-def _fold_attempt_begun(branch: State, fact: AttemptBegun, index: Index, now: Instant) -> None:
-    run = get_run_for_next_attempt(fact.item, branch, now).continue_with(fact.attempt.profile, fact.chain)
-    attempt = replace(fact.attempt, token=index)
-    attempts = (*run.attempts, attempt)[-MAX_ATTEMPTS_KEPT:]
-    AGENT_RUNS.put(branch, fact.item, replace(run, attempts=attempts), index)
-    if (kept := KEPT_WORKFLOWS.of(branch).get(fact.item)) and kept.approved_at is None:
-        KEPT_WORKFLOWS.drop(branch, fact.item, index)  # Something else was asked for, or nothing would have begun.
-    account = get_profile_account(attempt.profile, branch)
-    running = (*account.running, replace(fact.booking, token=index))
-    account = replace(account, declared=fact.booking.declared, running=running)
-    PROFILE_ACCOUNTS.put(branch, attempt.profile, account, index)
-
-
-def _fold_attempt_reported(branch: State, fact: AttemptReported, index: Index, now: Instant) -> None:
-    store_attempt_booking(branch, fact.profile, fact.booking, index)
-
-
-def _fold_attempt_ended(branch: State, fact: AttemptEnded, index: Index, now: Instant) -> None:
-    if (booking := find_booking(fact.profile, fact.token, branch)) is None:
-        return
-    account = get_profile_account(fact.profile, branch)
-    run = AGENT_RUNS.of(branch).get(fact.item)
-    # An agent that fails may still cost money that it does not report, so the day's attempts limit its tries.
-    counts_today = fact.ending not in NOT_STARTED_ENDINGS or fact.ending is AgentAttemptEnding.AGENT_FAILED
-    if fact.pull and fact.item in KEPT_WORKFLOWS.of(branch):
-        KEPT_WORKFLOWS.drop(branch, fact.item, index)
-        counts_today = fact.time > 0  # The day has counted the attempt that did the approved work.
-    use = Usage(int(counts_today), 0, fact.time, fact.cost or 0)
-    is_opened = fact.pull and run and is_newly_opened(fact.pull, fact.item, run, branch)
-    account = replace(
-        account,
-        pause=update_pause(account.pause, fact.item, fact.ending, now),
-        running=tuple(other for other in account.running if other != booking),
-        backoffs=update_backoffs(account, booking, fact.ending, now, fact.set_up_fault),
-        opened=account.opened + bool(is_opened),
-    )
-    PROFILE_ACCOUNTS.put(branch, fact.profile, account, index)
-    charge_profile(branch, fact.profile, use, index, now)
-    if run is not None:
-        AGENT_RUNS.put(branch, fact.item, apply_attempt_end(run, fact, booking.is_repair, now), index)
 
 
 def is_newly_opened(pull: IssueId, item: IssueId, run: Run, state: State) -> bool:
@@ -344,76 +432,7 @@ def apply_attempt_end(run: Run, fact: AttemptEnded, is_repair: bool, now: Instan
     return replace(run, attempts=attempts, total=run.total + use, used=run.used + use, pull=pull)
 
 
-def _fold_attempt_charged(branch: State, fact: AttemptCharged, index: Index, now: Instant) -> None:
-    """Replace the recorded cost of an ended attempt with the cost that its runner reported later.
-
-    A higher cost counts against the limits at once. A lower cost is refunded only to those totals that are
-    sure to still include the earlier estimate.
-    """
-    run = AGENT_RUNS.of(branch).get(fact.item)
-    if run is None or (old_attempt := find_attempt(run, fact.profile, fact.token)) is None:
-        return
-    cost_change = Usage(cost=fact.cost - (old_attempt.cost or 0))
-    new_attempt = replace(old_attempt, cost=fact.cost, estimated=False)
-    counts_against_limit = cost_change.cost > 0 or old_attempt is run.attempts[-1] or run.used == run.total
-    run = replace(
-        run,
-        attempts=tuple(new_attempt if attempt is old_attempt else attempt for attempt in run.attempts),
-        total=run.total + cost_change,
-    )
-    if counts_against_limit:
-        run = run.change_used(fact.profile, lambda used: used + cost_change)
-    AGENT_RUNS.put(branch, fact.item, run, index)
-    day = max(get_profile_account(fact.profile, branch).day, now // DAY)
-    if cost_change.cost > 0 or (old_attempt.ended or 0) // DAY == day:
-        charge_profile(branch, fact.profile, cost_change, index, now)
-
-
-def _fold_attempt_given_back(branch: State, fact: AttemptGivenBack, index: Index, now: Instant) -> None:
-    run = AGENT_RUNS.of(branch).get(fact.item)
-    if run is None or (old_attempt := find_attempt(run, fact.profile, fact.token)) is None:
-        return
-    new_attempt = replace(old_attempt, ending=AgentAttemptEnding.AGENT_FAILED, broke_off=False)
-    run = replace(
-        run,
-        attempts=tuple(new_attempt if attempt is old_attempt else attempt for attempt in run.attempts),
-        total=_subtract_attempt(run.total, old_attempt),
-    )
-    run = run.change_used(fact.profile, lambda used: _subtract_attempt(used, old_attempt))
-    AGENT_RUNS.put(branch, fact.item, run, index)
-
-
 def _subtract_attempt(use: Usage, attempt: AgentAttempt) -> Usage:
     if attempt.repairs:
         return replace(use, repairs=max(0, use.repairs - 1))
     return replace(use, attempts=max(0, use.attempts - 1))
-
-
-def _fold_base_tried(branch: State, fact: BaseTried, index: Index, now: Instant) -> None:
-    account = get_profile_account(fact.profile, branch)
-    backoffs = apply_base_result(account, fact.runner, fact.repo, fact.failure, now)
-    PROFILE_ACCOUNTS.put(branch, fact.profile, replace(account, backoffs=backoffs), index)
-
-
-def _fold_run_left_to_person(branch: State, fact: RunLeftToPerson, index: Index, now: Instant) -> None:
-    run = AGENT_RUNS.of(branch).get(fact.item, Run(now))
-    AGENT_RUNS.put(branch, fact.item, replace(run, need=fact.need), index)
-
-
-def _fold_limits_chosen(branch: State, fact: LimitsChosen, index: Index, now: Instant) -> None:
-    account = replace(get_profile_account(fact.profile, branch), chosen=fact.chosen)
-    if fact.paused is not None:
-        account = replace(account, pause=ProfilePause() if fact.paused else None, backoffs=())
-    PROFILE_ACCOUNTS.put(branch, fact.profile, account, index)
-
-
-FOLDS = (
-    FactFold(AttemptBegun, _fold_attempt_begun),
-    FactFold(AttemptReported, _fold_attempt_reported),
-    FactFold(AttemptEnded, _fold_attempt_ended),
-    FactFold(AttemptCharged, _fold_attempt_charged),
-    FactFold(AttemptGivenBack, _fold_attempt_given_back),
-    FactFold(BaseTried, _fold_base_tried),
-    FactFold(RunLeftToPerson, _fold_run_left_to_person),
-    FactFold(LimitsChosen, _fold_limits_chosen),
-)

@@ -2,23 +2,16 @@
 
 from bot.features.agents.runs import (
     commands,
-    facts,
-    joint_facts,
     joint_rules,
     merge_test_facts,
     pin_facts,
-    push_facts,
     push_rules,
     requests,
-    retired_kinds,
     rules,
-    texts,
 )
 from bot.features.agents.runs.bookings import decisions as booking_decisions
-from bot.features.agents.runs.bookings import facts as booking_facts
 from bot.features.agents.runs.jobs import waits
 from bot.features.agents.runs.jobs.watcher import JobWatcher
-from bot.features.agents.runs.plan_review import facts as plan_review_facts
 from bot.features.agents.runs.plan_review import rules as plan_review_rules
 from bot.features.agents.runs.push_watcher import PushWatcher
 from bot.features.agents.runs.turns.request_watcher import RequestWatcher
@@ -38,18 +31,6 @@ from bot.state.feature_tables.run_requests import RUN_REQUESTS
 AGENT_RUNS_FEATURE = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
-    folds=(
-        *facts.FOLDS,
-        *joint_facts.FOLDS,
-        *merge_test_facts.FOLDS,
-        *pin_facts.FOLDS,
-        *push_facts.FOLDS,
-        waits.FOLD,
-        *retired_kinds.FOLDS,
-        *booking_facts.FOLDS,
-        plan_review_facts.FOLD,
-        requests.FOLD,
-    ),
     tables=(
         AGENT_RUNS,
         PROFILE_ACCOUNTS,
@@ -66,19 +47,6 @@ AGENT_RUNS_FEATURE = Feature(
         PLAN_REVIEWS,
         JOB_WAITS,
         TOLD_REQUESTS,
-    ),
-    message_renderers=(*texts.MESSAGE_RENDERERS, waits.MESSAGE_RENDERER),
-    log_descriptions=(
-        *texts.LOG_DESCRIPTIONS,
-        *requests.LOG_DESCRIPTIONS,
-        *joint_facts.LOG_DESCRIPTIONS,
-        *merge_test_facts.LOG_DESCRIPTIONS,
-        *pin_facts.LOG_DESCRIPTIONS,
-        *push_facts.LOG_DESCRIPTIONS,
-        *waits.LOG_DESCRIPTIONS,
-        *retired_kinds.LOG_DESCRIPTIONS,
-        *booking_facts.LOG_DESCRIPTIONS,
-        *plan_review_facts.LOG_DESCRIPTIONS,
     ),
     rules=(
         rules.decide_runner_call,

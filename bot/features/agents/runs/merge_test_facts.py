@@ -9,10 +9,10 @@ from bot.features.agents.runs.joint_rules import build_retest_request
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription
 from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.record.merge_tests import MergeTestRegistration
 from bot.state.feature_tables.accounts import PROFILES_PLACEHOLDER_ITEM
 from bot.state.feature_tables.merge_tests import (
@@ -26,7 +26,6 @@ from bot.state.feature_tables.merge_tests import (
 )
 from bot.state.feature_tables.merges import is_awaiting_merge
 from bot.state.feature_tables.repairs import add_conflict, get_repair_state, is_agent_pull
-from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State
 
@@ -38,6 +37,9 @@ class MergeTestCalled(FeatureInbound):
     item: IssueId
     test: MergeTest
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"a runner tried the merge of {log.format_item(self.item)}"
+
 
 @kind("merge-tested")
 class MergeTested(Fact):
@@ -45,6 +47,13 @@ class MergeTested(Fact):
 
     item: IssueId
     test: MergeTest
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        tests = (*list_finished_tests(self.item, branch), replace(self.test, entry=index))
+        MERGE_TESTS.put(branch, self.item, tests[-MAX_TESTS_PER_PULL:], index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the test of the merge of {log.format_item(self.item)} has ended: {self.test.outcome}"
 
 
 @kind("user-test-called")
@@ -54,6 +63,10 @@ class UserTestCalled(FeatureInbound):
     item: IssueId
     test: MergeTest
 
+    def describe(self, log: LogFormatter) -> str:
+        # The library's user is not named, since it may be hidden from the readers of the pull request.
+        return f"a runner tried the merge of {log.format_item(self.item)}"
+
 
 @kind("user-tested")
 class UserTested(Fact):
@@ -61,6 +74,15 @@ class UserTested(Fact):
 
     item: IssueId
     test: MergeTest
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        user = self.test.files[0].repo
+        of_others = (test for test in USER_TESTS.of(branch).get(self.item, ()) if test.files[0].repo != user)
+        USER_TESTS.put(branch, self.item, (*of_others, replace(self.test, entry=index)), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        # The library's user is not named, since it may be hidden from the readers of the pull request.
+        return f"a test for the merge of {log.format_item(self.item)} has ended"
 
 
 @kind("merge-test-offer-called")
@@ -71,6 +93,9 @@ class MergeTestRegistrationCalled(FeatureInbound):
     offer: MergeTestRegistration | None
     item: IssueId = PROFILES_PLACEHOLDER_ITEM
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"the runner {self.runner} said which merges it can test"
+
 
 @kind("merge-test-offer-changed")
 class MergeTestRegistrationChanged(Fact):
@@ -78,6 +103,15 @@ class MergeTestRegistrationChanged(Fact):
 
     runner: str
     offer: MergeTestRegistration | None
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if self.offer:
+            MERGE_TEST_REGISTRATIONS.put(branch, self.runner, self.offer, index)
+        else:
+            MERGE_TEST_REGISTRATIONS.drop(branch, self.runner, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the runner {self.runner} {'tests' if self.offer else 'no longer tests'} merges"
 
 
 def decide_merge_test(inbound: Inbound, situation: Situation) -> Decision:
@@ -107,44 +141,4 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
         yield make_item_key(inbound.item)
 
 
-def _store_test(branch: State, fact: MergeTested, index: Index, now: Instant) -> None:
-    tests = (*list_finished_tests(fact.item, branch), replace(fact.test, entry=index))
-    MERGE_TESTS.put(branch, fact.item, tests[-MAX_TESTS_PER_PULL:], index)
-
-
-def _store_user_test(branch: State, fact: UserTested, index: Index, now: Instant) -> None:
-    user = fact.test.files[0].repo
-    of_others = (test for test in USER_TESTS.of(branch).get(fact.item, ()) if test.files[0].repo != user)
-    USER_TESTS.put(branch, fact.item, (*of_others, replace(fact.test, entry=index)), index)
-
-
-def _store_registration(branch: State, fact: MergeTestRegistrationChanged, index: Index, now: Instant) -> None:
-    if fact.offer:
-        MERGE_TEST_REGISTRATIONS.put(branch, fact.runner, fact.offer, index)
-    else:
-        MERGE_TEST_REGISTRATIONS.drop(branch, fact.runner, index)
-
-
 NEEDS = DecisionNeeds(_list_read_keys)
-FOLDS = (
-    FactFold(MergeTested, _store_test),
-    FactFold(UserTested, _store_user_test),
-    FactFold(MergeTestRegistrationChanged, _store_registration),
-)
-LOG_DESCRIPTIONS = (
-    LogDescription(MergeTestCalled, lambda call, log: f"a runner tried the merge of {log.format_item(call.item)}"),
-    LogDescription(
-        MergeTested,
-        lambda fact, log: f"the test of the merge of {log.format_item(fact.item)} has ended: {fact.test.outcome}",
-    ),
-    # These two tell nothing of the user, which may be hidden from the readers of the pull request.
-    LogDescription(UserTestCalled, lambda call, log: f"a runner tried the merge of {log.format_item(call.item)}"),
-    LogDescription(UserTested, lambda fact, log: f"a test for the merge of {log.format_item(fact.item)} has ended"),
-    LogDescription(
-        MergeTestRegistrationCalled, lambda call, log: f"the runner {call.runner} said which merges it can test"
-    ),
-    LogDescription(
-        MergeTestRegistrationChanged,
-        lambda fact, log: f"the runner {fact.runner} {'tests' if fact.offer else 'no longer tests'} merges",
-    ),
-)

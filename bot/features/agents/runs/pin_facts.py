@@ -11,10 +11,10 @@ from bot.features.pulls.merging.request.facts import MergeStepDue, find_requeste
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.state.feature_tables.pull_tests import (
     MAX_RESULTS_PER_PULL,
     PULL_TESTS,
@@ -24,7 +24,6 @@ from bot.state.feature_tables.pull_tests import (
     get_pull_tests,
 )
 from bot.state.feature_tables.repairs import get_repair_state
-from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State
 
@@ -40,6 +39,9 @@ class PinsCalled(FeatureInbound):
     result: CommitResult | None = None
     obstacle: PinObstacle | None = None
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"a runner tested {log.format_item(self.item)} without stand-ins"
+
 
 @kind("announced-push-found")
 class AnnouncedPushFound(FeatureInbound):
@@ -47,6 +49,9 @@ class AnnouncedPushFound(FeatureInbound):
 
     item: IssueId
     pull: IssueId
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{log.format_item(self.pull)} has the commit for {log.format_item(self.item)}"
 
 
 @kind("undelivered-result-changed")
@@ -56,6 +61,15 @@ class UndeliveredResultChanged(Fact):
     item: IssueId
     result: CommitResult | None
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if self.result:
+            UNDELIVERED_RESULTS.put(branch, self.item, self.result, index)
+        else:
+            UNDELIVERED_RESULTS.drop(branch, self.item, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the test result of {log.format_item(self.item)} is {'pending' if self.result else 'settled'}"
+
 
 @kind("commit-tested")
 class CommitTested(Fact):
@@ -64,6 +78,20 @@ class CommitTested(Fact):
     item: IssueId
     result: CommitResult
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        tests = get_pull_tests(self.item, branch)
+        tests = replace(tests, results=add_result(tests.results, self.result))
+        # The release exists by now, although ecos may not see the commit that pins it for a while.
+        if self.result.moved_pins and tests.obstacle and tests.obstacle.stage is PinStage.RELEASE:
+            tests = replace(tests, obstacle=None)
+        PULL_TESTS.put(branch, self.item, tests, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        condition = " with stand-ins" if self.result.stand_ins else ""
+        has_failures = self.result.has_old_failures or self.result.unchecked_commands
+        outcome = "had no new failure" if has_failures else "passed its tests"
+        return f"{log.format_item(self.item)} {outcome} at {self.result.commit[:7]}{condition}"
+
 
 @kind("pins-held-up")
 class PinsHeldUp(Fact):
@@ -71,6 +99,14 @@ class PinsHeldUp(Fact):
 
     item: IssueId
     obstacle: PinObstacle
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        obstacle = None if self.obstacle.stage is PinStage.DUE else replace(self.obstacle, entry=index)
+        tests = replace(get_pull_tests(self.item, branch), obstacle=obstacle)
+        PULL_TESTS.put(branch, self.item, tests, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the pins of {log.format_item(self.item)} are held up: {self.obstacle.stage}"
 
 
 def decide_test_report(inbound: Inbound, situation: Situation) -> Decision:
@@ -127,15 +163,6 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
         yield make_item_key(inbound.pull)
 
 
-def _fold_commit_tested(branch: State, fact: CommitTested, index: Index, now: Instant) -> None:
-    tests = get_pull_tests(fact.item, branch)
-    tests = replace(tests, results=add_result(tests.results, fact.result))
-    # The release exists by now, although ecos may not see the commit that pins it for a while.
-    if fact.result.moved_pins and tests.obstacle and tests.obstacle.stage is PinStage.RELEASE:
-        tests = replace(tests, obstacle=None)
-    PULL_TESTS.put(branch, fact.item, tests, index)
-
-
 def add_result(earlier: tuple[CommitResult, ...], new: CommitResult) -> tuple[CommitResult, ...]:
     """Return a pull request's results with ``new`` in place of an earlier one for its commit, and within the limits."""
     same_commit = next((result for result in earlier if result.commit == new.commit), None)
@@ -154,46 +181,4 @@ def add_result(earlier: tuple[CommitResult, ...], new: CommitResult) -> tuple[Co
     return tuple(results)
 
 
-def _fold_undelivered_result(branch: State, fact: UndeliveredResultChanged, index: Index, now: Instant) -> None:
-    if fact.result:
-        UNDELIVERED_RESULTS.put(branch, fact.item, fact.result, index)
-    else:
-        UNDELIVERED_RESULTS.drop(branch, fact.item, index)
-
-
-def _fold_pins_held_up(branch: State, fact: PinsHeldUp, index: Index, now: Instant) -> None:
-    obstacle = None if fact.obstacle.stage is PinStage.DUE else replace(fact.obstacle, entry=index)
-    tests = replace(get_pull_tests(fact.item, branch), obstacle=obstacle)
-    PULL_TESTS.put(branch, fact.item, tests, index)
-
-
-def _describe_result(fact: CommitTested, log: LogFormatter) -> str:
-    condition = " with stand-ins" if fact.result.stand_ins else ""
-    has_failures = fact.result.has_old_failures or fact.result.unchecked_commands
-    outcome = "had no new failure" if has_failures else "passed its tests"
-    return f"{log.format_item(fact.item)} {outcome} at {fact.result.commit[:7]}{condition}"
-
-
 NEEDS = DecisionNeeds(_list_read_keys)
-FOLDS = (
-    FactFold(CommitTested, _fold_commit_tested),
-    FactFold(PinsHeldUp, _fold_pins_held_up),
-    FactFold(UndeliveredResultChanged, _fold_undelivered_result),
-)
-LOG_DESCRIPTIONS = (
-    LogDescription(PinsCalled, lambda call, log: f"a runner tested {log.format_item(call.item)} without stand-ins"),
-    LogDescription(
-        AnnouncedPushFound,
-        lambda found, log: f"{log.format_item(found.pull)} has the commit for {log.format_item(found.item)}",
-    ),
-    LogDescription(
-        UndeliveredResultChanged,
-        lambda fact, log: (
-            f"the test result of {log.format_item(fact.item)} is {'pending' if fact.result else 'settled'}"
-        ),
-    ),
-    LogDescription(CommitTested, _describe_result),
-    LogDescription(
-        PinsHeldUp, lambda fact, log: f"the pins of {log.format_item(fact.item)} are held up: {fact.obstacle.stage}"
-    ),
-)

@@ -5,17 +5,16 @@ from msgspec import field
 from bot.basics.record import replace
 from bot.basics.vocabulary import DAY, Index, Instant, IssueId
 from bot.features.agents.runs.facts import is_newly_opened
-from bot.orchestrator.say.log_text import LogDescription
 from bot.record.clients import INTERRUPTIONS, NOT_STARTED_ENDINGS, PUBLISHING_FAULTS, AgentAttemptEnding
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS, get_profile_account, get_usage_today
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt, Run, find_attempt
 from bot.state.feature_tables.bookings import Usage
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES, PendingPush
 from bot.state.feature_tables.pull_tests import CommitResult
 from bot.state.feature_tables.pushed_commits import PushedCommit
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 
 
@@ -28,6 +27,9 @@ class PushCalled(FeatureInbound):
     token: Index
     pushed: PushedCommit = field(name="delivery")
     result: CommitResult | None = None
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"a runner is about to push {self.pushed.commit[:7]} for {log.format_item(self.item)}"
 
 
 @kind("pushed-work-found")
@@ -42,12 +44,18 @@ class PushedWorkFound(FeatureInbound):
     has_commit: bool
     """Whether ``pull`` has the very commit that was announced."""
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"{log.format_item(self.pull)} has the work on {log.format_item(self.item)}"
+
 
 @kind("push-abandoned")
 class PushAbandoned(FeatureInbound):
     """The issue ``item`` has ended, so ecos no longer waits for the push that was announced for it."""
 
     item: IssueId
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{log.format_item(self.item)} ended before its push was reported"
 
 
 @kind("pending-push-changed")
@@ -56,6 +64,15 @@ class PendingPushChanged(Fact):
 
     item: IssueId
     push: PendingPush | None
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if self.push:
+            PENDING_PUSHES.put(branch, self.item, self.push, index)
+        else:
+            PENDING_PUSHES.drop(branch, self.item, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the push for {log.format_item(self.item)} is {'pending' if self.push else 'settled'}"
 
 
 @kind("push-completed")
@@ -66,36 +83,33 @@ class PushCompleted(Fact):
     push: PendingPush
     pull: IssueId
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        """Count the attempt as if it had reported its pull request, and end the wait that its failure has caused."""
+        push = self.push
+        if (run := AGENT_RUNS.of(branch).get(self.item)) is None:
+            return
+        attempt = find_attempt(run, push.profile, push.token)
+        was_uncounted_today = attempt is not None and attempt.ending in NOT_STARTED_ENDINGS
+        account = get_profile_account(push.profile, branch)
+        ended_faults = {(push.runner, self.item.repo, cause) for cause in PUBLISHING_FAULTS}
+        account = replace(
+            account,
+            day=max(account.day, now // DAY),
+            today=get_usage_today(account, now) + Usage(attempts=int(was_uncounted_today)),
+            opened=account.opened + is_newly_opened(self.pull, self.item, run, branch),
+            backoffs=tuple(
+                backoff
+                for backoff in account.backoffs
+                if (backoff.runner, backoff.repo, backoff.cause) not in ended_faults
+            ),
+        )
+        PROFILE_ACCOUNTS.put(branch, push.profile, account, index)
+        if attempt and attempt.ending in NOT_STARTED_ENDINGS | INTERRUPTIONS:
+            run = _count_as_success(run, attempt, push)
+        AGENT_RUNS.put(branch, self.item, replace(run, pull=self.pull), index)
 
-def _fold_pending_push(branch: State, fact: PendingPushChanged, index: Index, now: Instant) -> None:
-    if fact.push:
-        PENDING_PUSHES.put(branch, fact.item, fact.push, index)
-    else:
-        PENDING_PUSHES.drop(branch, fact.item, index)
-
-
-def _fold_push_completed(branch: State, fact: PushCompleted, index: Index, now: Instant) -> None:
-    """Count the attempt as if it had reported its pull request, and end the wait that its failure has caused."""
-    push = fact.push
-    if (run := AGENT_RUNS.of(branch).get(fact.item)) is None:
-        return
-    attempt = find_attempt(run, push.profile, push.token)
-    was_uncounted_today = attempt is not None and attempt.ending in NOT_STARTED_ENDINGS
-    account = get_profile_account(push.profile, branch)
-    ended_faults = {(push.runner, fact.item.repo, cause) for cause in PUBLISHING_FAULTS}
-    account = replace(
-        account,
-        day=max(account.day, now // DAY),
-        today=get_usage_today(account, now) + Usage(attempts=int(was_uncounted_today)),
-        opened=account.opened + is_newly_opened(fact.pull, fact.item, run, branch),
-        backoffs=tuple(
-            backoff for backoff in account.backoffs if (backoff.runner, backoff.repo, backoff.cause) not in ended_faults
-        ),
-    )
-    PROFILE_ACCOUNTS.put(branch, push.profile, account, index)
-    if attempt and attempt.ending in NOT_STARTED_ENDINGS | INTERRUPTIONS:
-        run = _count_as_success(run, attempt, push)
-    AGENT_RUNS.put(branch, fact.item, replace(run, pull=fact.pull), index)
+    def describe(self, log: LogFormatter) -> str:
+        return f"the attempt at {log.format_item(self.item)} has succeeded after all"
 
 
 def _count_as_success(run: Run, attempt: AgentAttempt, push: PendingPush) -> Run:
@@ -104,24 +118,3 @@ def _count_as_success(run: Run, attempt: AgentAttempt, push: PendingPush) -> Run
     use = Usage(repairs=1) if push.repaired_pull else Usage(attempts=1)
     attempts = tuple(succeeded if other is attempt else other for other in run.attempts)
     return replace(run, attempts=attempts, total=run.total + use, used=run.used + use)
-
-
-FOLDS = (FactFold(PendingPushChanged, _fold_pending_push), FactFold(PushCompleted, _fold_push_completed))
-LOG_DESCRIPTIONS = (
-    LogDescription(
-        PushCalled,
-        lambda call, log: f"a runner is about to push {call.pushed.commit[:7]} for {log.format_item(call.item)}",
-    ),
-    LogDescription(
-        PushedWorkFound,
-        lambda found, log: f"{log.format_item(found.pull)} has the work on {log.format_item(found.item)}",
-    ),
-    LogDescription(PushAbandoned, lambda call, log: f"{log.format_item(call.item)} ended before its push was reported"),
-    LogDescription(
-        PendingPushChanged,
-        lambda fact, log: f"the push for {log.format_item(fact.item)} is {'pending' if fact.push else 'settled'}",
-    ),
-    LogDescription(
-        PushCompleted, lambda fact, log: f"the attempt at {log.format_item(fact.item)} has succeeded after all"
-    ),
-)

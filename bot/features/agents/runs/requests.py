@@ -13,16 +13,15 @@ from bot.features.agents.split.rules import SplitAdvanced
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription
 from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.state.feature_tables.approvals import AgentWorkApproval, TextApproved
 from bot.state.feature_tables.claims import GIVEN_BACK_BY
 from bot.state.feature_tables.consent import ConsentGiven
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, RunRequest
 from bot.state.feature_tables.wishes import WishStage, list_wishes
-from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.work.status import is_open_issue_in_served_repo
@@ -44,6 +43,9 @@ class RunCalled(FeatureInbound):
     approved: ShownText | None = None
     """The version of the issue's text that the operator vouches for, if it needs an approval."""
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"{self.request.by.login} asked to run {log.format_item(self.item)}"
+
 
 @kind("run-requested")
 class RunRequested(Fact):
@@ -51,6 +53,13 @@ class RunRequested(Fact):
 
     item: IssueId
     request: RunRequest
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        RUN_REQUESTS.put(branch, self.item, replace(self.request, at=now), index)
+        GIVEN_BACK_BY.drop(branch, self.item, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"agents may take {log.format_item(self.item)} without a label"
 
 
 def decide_run_request(inbound: Inbound, situation: Situation) -> Decision:
@@ -93,14 +102,4 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
         yield make_item_key(inbound.item)
 
 
-def _fold_run_requested(branch: State, fact: RunRequested, index: Index, now: Instant) -> None:
-    RUN_REQUESTS.put(branch, fact.item, replace(fact.request, at=now), index)
-    GIVEN_BACK_BY.drop(branch, fact.item, index)
-
-
 NEEDS = DecisionNeeds(_list_read_keys)
-FOLD = FactFold(RunRequested, _fold_run_requested)
-LOG_DESCRIPTIONS = (
-    LogDescription(RunCalled, lambda call, log: f"{call.request.by.login} asked to run {log.format_item(call.item)}"),
-    LogDescription(RunRequested, lambda fact, log: f"agents may take {log.format_item(fact.item)} without a label"),
-)

@@ -2,9 +2,9 @@
 
 from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Index, Instant, IssueId
-from bot.orchestrator.say.log_text import LogDescription
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.state.feature_tables.accounts import (
     PROFILE_ACCOUNTS,
     charge_profile,
@@ -13,7 +13,6 @@ from bot.state.feature_tables.accounts import (
 )
 from bot.state.feature_tables.bookings import Booking, Charge, JobBooking, Usage
 from bot.state.feature_tables.pull_tests import CommitResult
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 
 
@@ -23,6 +22,9 @@ class PushAnnounced(FeatureInbound):
 
     item: IssueId
     result: CommitResult
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"a runner is about to push {self.result.commit[:7]} for {log.format_item(self.item)}"
 
 
 class ReadingBooking(Record):
@@ -41,6 +43,15 @@ class ReadingBooked(Fact):
     booking: ReadingBooking | None
     charge: Usage = Usage()
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        _charge(branch, self.profile, self.charge, index, now, is_review=False)
+        if old := self.booking:
+            use = Booking(old.token, self.profile, now, old.most_time, old.most_cost, old.time, old.cost)
+            store_job_booking(branch, JobBooking(use), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the reading of {self.profile} {'runs' if self.booking else 'is charged'}"
+
 
 class PlanReviewBooking(Record):
     plan: IssueId
@@ -54,6 +65,13 @@ class PlanReviewBooked(Fact):
 
     booking: PlanReviewBooking
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        old = self.booking
+        store_job_booking(branch, JobBooking(old.review, old.plan, old.author), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{self.booking.review.profile} reviews a plan"
+
 
 @kind("plan-review-charged")
 class PlanReviewCharged(Fact):
@@ -62,43 +80,15 @@ class PlanReviewCharged(Fact):
     plan: IssueId
     charge: Charge
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        _charge(branch, self.charge.profile, self.charge.review_usage, index, now, is_review=True)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the review of a plan is charged to {self.charge.profile}"
+
 
 def _charge(branch: State, profile: str, usage: Usage, index: Index, now: Instant, *, is_review: bool) -> None:
     charge_profile(branch, profile, usage, index, now)
     account = get_profile_account(profile, branch)
     others = tuple(job for job in account.jobs if (job.reviewed_plan is not None) != is_review)
     PROFILE_ACCOUNTS.put(branch, profile, replace(account, jobs=others), index)
-
-
-def _fold_reading(branch: State, fact: ReadingBooked, index: Index, now: Instant) -> None:
-    _charge(branch, fact.profile, fact.charge, index, now, is_review=False)
-    if old := fact.booking:
-        use = Booking(old.token, fact.profile, now, old.most_time, old.most_cost, old.time, old.cost)
-        store_job_booking(branch, JobBooking(use), index)
-
-
-def _fold_review_booked(branch: State, fact: PlanReviewBooked, index: Index, now: Instant) -> None:
-    old = fact.booking
-    store_job_booking(branch, JobBooking(old.review, old.plan, old.author), index)
-
-
-def _fold_review_charged(branch: State, fact: PlanReviewCharged, index: Index, now: Instant) -> None:
-    _charge(branch, fact.charge.profile, fact.charge.review_usage, index, now, is_review=True)
-
-
-FOLDS = (
-    FactFold(ReadingBooked, _fold_reading),
-    FactFold(PlanReviewBooked, _fold_review_booked),
-    FactFold(PlanReviewCharged, _fold_review_charged),
-)
-LOG_DESCRIPTIONS = (
-    LogDescription(
-        PushAnnounced,
-        lambda call, log: f"a runner is about to push {call.result.commit[:7]} for {log.format_item(call.item)}",
-    ),
-    LogDescription(
-        ReadingBooked, lambda fact, log: f"the reading of {fact.profile} {'runs' if fact.booking else 'is charged'}"
-    ),
-    LogDescription(PlanReviewBooked, lambda fact, log: f"{fact.booking.review.profile} reviews a plan"),
-    LogDescription(PlanReviewCharged, lambda fact, log: f"the review of a plan is charged to {fact.charge.profile}"),
-)

@@ -1,10 +1,9 @@
 """Renders the texts about agent runs: questions to people, the reply to ``/ecos stop``, and lines of `ecos why`."""
 
 from bot.basics.vocabulary import IssueId, Language
-from bot.features.agents.runs import facts
 from bot.features.agents.runs.commands import RepairWithdrawn, RunStopped
-from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.log_text import LogDescription
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.replies import render_message
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api.runs import MAX_NAMED_TESTS, ScriptFailure
 from bot.state.feature_tables.attempts import InterventionReason
@@ -95,61 +94,15 @@ def _format_command(verb: str, item: IssueId, audience: Audience) -> str:
     return f"ecos {verb} '{audience.render_short_name(item)}'"
 
 
+@render_message.register
 def _render_run_stopped(message: RunStopped, audience: Audience) -> str:
     name = audience.render_item_link(message.item) if audience.can_see_item(message.item) else ""
     return TEXTS[audience.language].stopped(name=name, release=_format_command("release", message.item, audience))
 
 
+@render_message.register
 def _render_repair_withdrawn(message: RepairWithdrawn, audience: Audience) -> str:
     name = audience.render_item_link(message.item) if audience.can_see_item(message.item) else ""
     return TEXTS[audience.language].repair_withdrawn(
         name=name, repair=_format_command("repair", message.item, audience)
     )
-
-
-MESSAGE_RENDERERS = (
-    MessageRenderer(RunStopped, _render_run_stopped),
-    MessageRenderer(RepairWithdrawn, _render_repair_withdrawn),
-)
-LOG_DESCRIPTIONS = (
-    LogDescription(
-        facts.StartCalled, lambda call, log: f"a runner of {call.by} asked for {log.format_item(call.item)}"
-    ),
-    LogDescription(
-        facts.BeatCalled, lambda call, log: f"a runner of {call.profile} still works on {log.format_item(call.item)}"
-    ),
-    LogDescription(
-        facts.EndCalled, lambda call, log: f"the attempt of {call.profile} at {log.format_item(call.item)} is over"
-    ),
-    LogDescription(facts.LimitsCalled, lambda call, _: f"somebody asked to change the limits of {call.profile}"),
-    LogDescription(
-        facts.AttemptBegun,
-        lambda fact, log: f"{fact.attempt.profile} began attempt {fact.attempt.number} at {log.format_item(fact.item)}",
-    ),
-    LogDescription(
-        facts.AttemptReported,
-        lambda fact, log: f"the agent at {log.format_item(fact.item)} ran for {fact.booking.time // 1000} s",
-    ),
-    LogDescription(
-        facts.AttemptEnded, lambda fact, log: f"the attempt at {log.format_item(fact.item)} ended: {fact.ending.value}"
-    ),
-    LogDescription(
-        facts.AttemptCharged,
-        lambda fact, log: f"the cost of an attempt at {log.format_item(fact.item)} came after its end",
-    ),
-    LogDescription(
-        facts.AttemptGivenBack,
-        lambda fact, log: (
-            f"an attempt at {log.format_item(fact.item)} does not count, since {fact.profile} fails on any task"
-        ),
-    ),
-    LogDescription(facts.BaseCalled, lambda call, _: f"a runner of {call.profile} tried a base branch again"),
-    LogDescription(
-        facts.BaseTried, lambda fact, _: f"the base branch {'still fails' if fact.failure else 'passes again'}"
-    ),
-    LogDescription(
-        facts.RunLeftToPerson,
-        lambda fact, log: f"runners leave {log.format_item(fact.item)} to a person: {fact.need.value}",
-    ),
-    LogDescription(facts.LimitsChosen, lambda fact, _: f"the limits or the pause of {fact.profile} changed"),
-)

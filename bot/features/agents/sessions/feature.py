@@ -3,20 +3,14 @@
 from bot.features.agents.sessions import expiry, rules, transfer
 from bot.features.agents.sessions.commands import COMMAND_SPEC
 from bot.features.agents.sessions.events import EVENTS
-from bot.features.agents.sessions.facts import FOLDS
 from bot.features.agents.sessions.handlers import COMMAND_HANDLER
-from bot.features.agents.sessions.replies import MESSAGE_RENDERERS
-from bot.features.agents.sessions.texts import LOG_DESCRIPTIONS
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.sessions import SESSIONS
 
 SHARING = Feature(
     commands=(COMMAND_SPEC,),
     command_handlers=(COMMAND_HANDLER,),
-    folds=FOLDS,
     tables=(SESSIONS,),
-    message_renderers=MESSAGE_RENDERERS,
-    log_descriptions=LOG_DESCRIPTIONS,
     rules=(rules.answer_session_call, expiry.advance_session_expiry, transfer.record_copied_notes),
     workers=(expiry.AgeWatcher, transfer.NoteCopier),
     event_sources=EVENTS,

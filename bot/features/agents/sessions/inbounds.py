@@ -5,6 +5,7 @@ from enum import StrEnum
 from bot.basics.vocabulary import IssueId, TextId
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
+from bot.record.log_text import LogFormatter
 from bot.record.session import NoteConsistencyStrategy, NoteKind, SessionId, YjsRangeErasure
 from bot.record.text import Span
 from bot.state.feature_tables.claims import ClaimHolder
@@ -43,6 +44,9 @@ class SessionCalled(FeatureInbound):
     words: Span | None = None
     erasures: tuple[YjsRangeErasure, ...] = ()
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"{self.by} called session {self.verb} for {log.format_item(self.item)}"
+
 
 @kind("session-notes-copied")
 class SessionNotesCopied(FeatureInbound):
@@ -52,6 +56,9 @@ class SessionNotesCopied(FeatureInbound):
     copies: tuple[tuple[Span, TextId], ...]
     """The words of each note, paired with the id of their copy."""
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"session notes of {log.format_item(self.item)} were copied after a transfer"
+
 
 @kind("session-due")
 class SessionDue(FeatureInbound):
@@ -59,3 +66,6 @@ class SessionDue(FeatureInbound):
 
     item: IssueId
     session: SessionId
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"session {self.session} has reached an age limit"

@@ -73,6 +73,10 @@ class SessionShown(Message):
     until: Instant | None = None
     """If set, the session is shown as it was at this time."""
 
+    @property
+    def session_to_read(self) -> tuple[SessionId, Instant | None]:
+        return self.session, self.until
+
 
 @kind("sessions-listed")
 class SessionsListed(Message):

@@ -17,7 +17,8 @@ from bot.features.agents.sessions.messages import (
     SessionsListed,
 )
 from bot.features.agents.sessions.texts import TEXTS, render_refusal
-from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.replies import render_message
 from bot.orchestrator.say.wording import format_day, format_minute, take_rows_that_fit
 from bot.record.session import Note, NoteConsistencyStrategy, NoteKind, SessionId
 from bot.state.feature_tables.sessions import (
@@ -40,6 +41,7 @@ MAX_TEXT_LENGTH = 1_000
 """The most code points of a note or of the pad that a reply shows."""
 
 
+@render_message.register
 def _render_refusal_reply(message: SessionRefused, audience: Audience) -> str:
     audience.named.add(message.item.repo)
     if message.reason not in (SessionRefusalReason.NO_SESSION, SessionRefusalReason.CLOSED):
@@ -84,6 +86,7 @@ def _render_warnings(
         yield texts.ending(session=session_id, ends=format_day(session.ends_at))
 
 
+@render_message.register
 def _render_session_reply(message: SessionReply, audience: Audience) -> str:
     session = _find_session(message, audience)
     texts = TEXTS[audience.language]
@@ -103,6 +106,7 @@ def _render_session_reply(message: SessionReply, audience: Audience) -> str:
     return "\n\n".join(parts)
 
 
+@render_message.register
 def _render_session_contents(message: SessionShown, audience: Audience) -> str:
     session = _find_session(message, audience)
     texts = TEXTS[audience.language]
@@ -154,6 +158,7 @@ def _render_note_row(note: Note, audience: Audience) -> str:
     return TEXTS[audience.language].row(kind=note.kind.value, text=text, by=note.by, at=format_minute(note.at))
 
 
+@render_message.register
 def _render_session_list(message: SessionsListed, audience: Audience) -> str:
     texts = TEXTS[audience.language]
     visible_sessions = sorted(
@@ -170,15 +175,6 @@ def _render_session_list(message: SessionsListed, audience: Audience) -> str:
     return "\n".join(rows) or texts.no_sessions()
 
 
-MESSAGE_RENDERERS = (
-    MessageRenderer(SessionRefused, _render_refusal_reply),
-    MessageRenderer(SessionReply, _render_session_reply),
-    MessageRenderer(SessionShown, _render_session_contents, lambda message: (message.session, message.until)),
-    MessageRenderer(SessionsListed, _render_session_list),
-    MessageRenderer(
-        SessionEnding,
-        lambda message, audience: TEXTS[audience.language].ending(
-            session=message.session, ends=format_day(message.ends)
-        ),
-    ),
-)
+@render_message.register
+def _render_session_ending(message: SessionEnding, audience: Audience) -> str:
+    return TEXTS[audience.language].ending(session=message.session, ends=format_day(message.ends))

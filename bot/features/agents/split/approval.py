@@ -3,7 +3,7 @@
 from collections.abc import Collection, Iterator, Mapping
 
 from bot.basics.record import replace
-from bot.basics.vocabulary import DraftId, IssueId, RepoId, TextId, UserId
+from bot.basics.vocabulary import OPERATOR, DraftId, IssueId, RepoId, TextId, UserId
 from bot.crews.brief import Brief
 from bot.crews.proposal import Proposal, ProposedIssue
 from bot.features.agents.batches.approval import (
@@ -37,13 +37,12 @@ from bot.features.agents.split.plan_title import find_replaced_title
 from bot.features.agents.split.rights import fetch_write_rights
 from bot.features.agents.split.run_choice import RunOptions, choose_run, read_run_options
 from bot.features.agents.split.verify import verify_proposal
-from bot.features.plans.drafts.facts import DraftApproved
+from bot.features.plans.drafts.approved import DraftApproved
 from bot.features.plans.drafts.needs import list_drafts_being_approved
 from bot.features.plans.drafts.stamps import compute_item_stamp
 from bot.features.plans.drafts.table import OPEN_DRAFTS, Draft
 from bot.github import reader
 from bot.github.objects import GitHubRepository
-from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.inputs.decision_needs import (
     DecisionNeeds,
     GatheredDetails,

@@ -18,7 +18,6 @@ from bot.features.agents.split import (
 from bot.features.agents.split.copying import complete_outline, complete_passages
 from bot.features.agents.split.lost_proposals import rules as lost_proposals
 from bot.features.agents.split.wishes import rules as wish_rules
-from bot.features.agents.split.wishes import texts as wish_texts
 from bot.features.agents.split.wishes.watcher import WishWatcher
 from bot.features.plans.drafts.purposes import PURPOSES, ApprovalEffect, PurposeDefinition
 from bot.orchestrator.feature import Extension, Feature
@@ -38,7 +37,6 @@ _PURPOSE = PurposeDefinition(
 
 SPLITTING = Feature(
     command_handlers=(handler.COMMAND_HANDLER,),
-    folds=(*facts.FOLDS, line_tracking.FOLD, wish_rules.FOLD),
     tables=(
         facts.SPLITS,
         facts.SPLIT_ISSUES,
@@ -49,15 +47,6 @@ SPLITTING = Feature(
         WISHES,
         BATCH_ISSUES,
         PLANS_BEING_FILED,
-    ),
-    message_renderers=(*texts.MESSAGE_RENDERERS, *wish_texts.MESSAGE_RENDERERS, lost_proposals.MESSAGE_RENDERER),
-    log_descriptions=(
-        *facts.LOG_DESCRIPTIONS,
-        rules.LOG_DESCRIPTION,
-        recognition.LOG_DESCRIPTION,
-        line_tracking.LOG_DESCRIPTION,
-        *writes.LOG_DESCRIPTIONS,
-        *wish_texts.LOG_DESCRIPTIONS,
     ),
     item_explainers=(texts.explain_splits,),
     undo_handlers=(rules.REVERSAL,),

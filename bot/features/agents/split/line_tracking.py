@@ -10,12 +10,11 @@ from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
 from bot.orchestrator.inputs.incoming_text import list_incoming_texts
 from bot.orchestrator.inputs.situation import Situation, TextRequest
-from bot.orchestrator.say.log_text import LogDescription
 from bot.record.detail import FeatureDetail
 from bot.record.inbound import Inbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.state.feature_tables.plans import FILED_LINES, PLAN_ENTRIES, FiledLines, list_gaps
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.text.entries import OutlineEntry
 from bot.text.markdown.reader import parse_markdown
@@ -51,6 +50,18 @@ class LinesMoved(Fact):
     item: IssueId
     text: TextId
     moves: LineMoves
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        served = FILED_LINES.of(branch).get(self.item)
+        new_starts = dict(self.moves)
+        surviving_lines = (line for line in (served.lines if served else ()) if line.start in new_starts)
+        if lines := tuple(replace(line, start=new_starts[line.start]) for line in surviving_lines):
+            FILED_LINES.put(branch, self.item, FiledLines(self.text, lines), index)
+        else:
+            FILED_LINES.drop(branch, self.item, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{len(self.moves)} lines of {log.format_item(self.item)} keep their issues"
 
 
 async def _find_moved_lines(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
@@ -140,18 +151,4 @@ def decide_lines_moved(inbound: Inbound, situation: Situation) -> Decision:
     return Decision(tuple(facts)) if facts else EMPTY_DECISION
 
 
-def _fold_lines_moved(branch: State, fact: LinesMoved, index: Index, now: Instant) -> None:
-    served = FILED_LINES.of(branch).get(fact.item)
-    new_starts = dict(fact.moves)
-    surviving_lines = (line for line in (served.lines if served else ()) if line.start in new_starts)
-    if lines := tuple(replace(line, start=new_starts[line.start]) for line in surviving_lines):
-        FILED_LINES.put(branch, fact.item, FiledLines(fact.text, lines), index)
-    else:
-        FILED_LINES.drop(branch, fact.item, index)
-
-
 NEEDS = DecisionNeeds(lambda *_: (), ask=_find_moved_lines)
-FOLD = FactFold(LinesMoved, _fold_lines_moved)
-LOG_DESCRIPTION = LogDescription(
-    LinesMoved, lambda fact, log: f"{len(fact.moves)} lines of {log.format_item(fact.item)} keep their issues"
-)

@@ -11,11 +11,12 @@ from bot.features.agents.split.origin import SplitOrigin, digest_plan_entries, f
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription
 from bot.orchestrator.sync.own_issue_finder import OwnIssueFinder
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
-from bot.record.link import Link, LinkAddedByCommand, Origin, Provenance
+from bot.record.link import Link, Origin, Provenance
+from bot.record.link_facts import LinkAddedByCommand
+from bot.record.log_text import LogFormatter
 from bot.record.payload import Received
 from bot.record.text import TextLookup
 from bot.state.feature_tables.plans import PLAN_ENTRIES
@@ -35,6 +36,9 @@ class PartFound(FeatureInbound):
     text: TextId | None
     lines: tuple[int, ...]
     """The start offsets, in the plan's description ``text``, of the entries that the issue was filed for."""
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{log.format_item(self.part)} says that ecos filed it for {log.format_item(self.item)}"
 
 
 class PartFinder(OwnIssueFinder[SplitOrigin]):
@@ -142,9 +146,3 @@ def _list_state_keys(inbound: Inbound, state: State) -> Iterator[str]:
 
 
 NEEDS = DecisionNeeds(_list_state_keys)
-LOG_DESCRIPTION = LogDescription(
-    PartFound,
-    lambda part_found, log: (
-        f"{log.format_item(part_found.part)} says that ecos filed it for {log.format_item(part_found.item)}"
-    ),
-)

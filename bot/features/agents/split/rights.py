@@ -4,11 +4,11 @@ from collections.abc import Container, Sequence
 from http import HTTPStatus
 
 from bot.basics.record import Record
-from bot.basics.vocabulary import Permission, RepoId, UserId
+from bot.basics.vocabulary import OPERATOR, Permission, RepoId, UserId
 from bot.features.plans.drafts.inbounds import DraftJudged
 from bot.github import reader
 from bot.github.port import GitHubAnswer, Outcome
-from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR, OPERATOR
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.inputs.decision_needs import GatherRequest, GatherSources, ask_github
 from bot.orchestrator.inputs.incoming_text import get_inbound_source
 from bot.record.inbound import DashboardCommandSubmitted

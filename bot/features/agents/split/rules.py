@@ -28,13 +28,14 @@ from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.reply_limit import decide_reply
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription
 from bot.orchestrator.say.undoable_acts import UndoableAct, UndoHandler
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.action import Action
 from bot.record.inbound import Actor, FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
-from bot.record.link import Link, LinkAddedByCommand, LinkDeclinedByCommand, Origin
+from bot.record.link import Link, Origin
+from bot.record.link_facts import LinkAddedByCommand, LinkDeclinedByCommand
+from bot.record.log_text import LogFormatter
 from bot.record.payload import Received
 from bot.state.feature_tables.approvals import EDITS, AgentWorkApproval, TextApproved
 from bot.state.keys import make_item_key
@@ -52,6 +53,9 @@ class SplitAdvanced(FeatureInbound):
     """Whether no write of the split was pending."""
     undone: bool
     """Whether the split was undone at that time."""
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"a write for the split of {log.format_item(self.item)} has ended"
 
 
 def list_split_actions(inbound: Inbound, before: Situation, changes: DecisionChanges) -> Iterator[Action]:
@@ -186,6 +190,3 @@ def _undo_split(act: UndoableAct, speaker: Speaker, situation: Situation) -> Com
 
 NEEDS = DecisionNeeds(_list_state_keys)
 REVERSAL = UndoHandler(_list_undoable_split, _undo_split, needed=Permission.WRITE, enables=True)
-LOG_DESCRIPTION = LogDescription(
-    SplitAdvanced, lambda advance, log: f"a write for the split of {log.format_item(advance.item)} has ended"
-)

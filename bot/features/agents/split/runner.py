@@ -4,7 +4,7 @@ from collections.abc import Callable
 from copy import replace
 from functools import partial
 
-from bot.basics.vocabulary import DraftId, IssueId
+from bot.basics.vocabulary import OPERATOR, DraftId, IssueId
 from bot.crews import strict_json
 from bot.crews.brief import Brief
 from bot.crews.port import Finished, Step
@@ -37,7 +37,6 @@ from bot.features.plans.drafts.table import Draft
 from bot.features.plans.drafts.writers.draft_runner import DraftRunner
 from bot.features.plans.drafts.writers.draft_writer import NoDraft
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.say.audience import Audience

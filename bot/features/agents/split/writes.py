@@ -43,10 +43,10 @@ from bot.github.writes.single_call import skip_if_no_call
 from bot.github.writes.task import GivenUp, WritePerformed, WritePostponed, WriteResult, WriteTask
 from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.log_text import LogDescription
 from bot.record.action import Action
 from bot.record.detail import Details, WriteOutcomeDetail
 from bot.record.kind import kind
+from bot.record.log_text import LogFormatter
 from bot.record.payload import Done
 from bot.state.feature_tables.claims import EXPIRED_CLAIM_COUNTS
 from bot.state.feature_tables.holds import HOLD_TABLES
@@ -103,10 +103,16 @@ class ClosePart(Action):
 class PartWasThere(WriteOutcomeDetail):
     """Records that the issue already existed on GitHub before this ledger tried to create it."""
 
+    def describe(self, log: LogFormatter) -> str:
+        return "ecos had filed it before"
+
 
 @kind("part-closed")
 class PartClosed(WriteOutcomeDetail):
     """Records that ecos closed an issue of a split as not planned."""
+
+    def describe(self, log: LogFormatter) -> str:
+        return "it is closed as not planned"
 
 
 class IssueAsFiled(Record):
@@ -390,10 +396,6 @@ def _record_write_result(branch: State, pending: PendingAction, done: Done, inde
 
 
 RECEIPTS = (ReceiptHandler(FilePart, _record_write_result), ReceiptHandler(ClosePart, _record_write_result))
-LOG_DESCRIPTIONS = (
-    LogDescription(PartClosed, lambda *_: "it is closed as not planned"),
-    LogDescription(PartWasThere, lambda *_: "ecos had filed it before"),
-)
 WRITES = (
     WriteKind(
         action=FilePart,

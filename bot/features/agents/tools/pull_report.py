@@ -25,10 +25,10 @@ from bot.github.changes import Review
 from bot.github.ci import CheckAnnotation
 from bot.github.evidence.failures import CiFailure, fetch_failures
 from bot.github.feedback import FeedbackReader, LineComment, MergeablePull
-from bot.github.objects import GHOST, Comment, to_actor, to_instant
+from bot.github.objects import Comment, to_actor, to_instant
 from bot.github.own.agent_mark import has_agent_mark
 from bot.messaging.events.formats import format_timestamp
-from bot.record.snapshots import RunKind
+from bot.record.snapshots import GHOST, RunKind
 from bot.runner_api.agent_tools import ContextReport, PullEntry
 from bot.runner_api.pull_rows import FailedCheck, PullDetails, ReviewRow
 from bot.state.feature_tables.ci_runs import CI_RUNS, list_latest_failed_runs

@@ -1,11 +1,10 @@
 """Gives an agent the wishes that came before its issue had a pull request, and what a wish may refer to."""
 
 from bot.api.caller import Caller
-from bot.basics.vocabulary import IssueId
+from bot.basics.vocabulary import OPERATOR, IssueId
 from bot.features.agents.repairs.wishes import describe_other_recipients, list_earlier_wishes, read_planner_reply
 from bot.features.agents.tools.comment_handover import CommentHandover
 from bot.messaging.events.formats import format_timestamp
-from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.runner_api.agent_tools import PlanComment
 from bot.state.feature_tables.wishes import WISHES, Wish
 from bot.state.own_texts import read_words_for_agent

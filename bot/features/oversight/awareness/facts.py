@@ -1,14 +1,15 @@
 """Defines the log's records about silenced rules and digests, and folds them into the state."""
 
-from bot.basics.vocabulary import Index, Instant, IssueId
+from bot.basics.vocabulary import FOREVER, Index, Instant, IssueId
 from bot.features.oversight.awareness.signal import SILENCED_RULES, AwarenessRuleId, BriefLine, RuleSilence
 from bot.record.fact import BotOnlyActivityObserved
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.record.link import Provenance
+from bot.record.log_text import LogFormatter, format_provenance, format_timestamp
 from bot.state.feature_tables.activity import IDLE_PERIODS, IdlePeriod
 from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
-from bot.state.fold.facts import FactFold
+from bot.state.fold.facts import apply_fact
 from bot.state.model import State
 from bot.state.tables import FeatureTable, prefer_new_item_row
 
@@ -26,6 +27,22 @@ class RuleSilenced(Fact):
     """When the silence ends, or ``None`` if this fact ends it."""
     provenance: Provenance
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        silences = [
+            silence for silence in SILENCED_RULES.of(branch).get(self.item, ()) if silence.rule is not self.rule
+        ]
+        if self.until is not None:
+            silences.append(RuleSilence(self.rule, self.until, self.provenance.login))
+        if silences:
+            SILENCED_RULES.put(branch, self.item, tuple(silences), index)
+        else:
+            SILENCED_RULES.drop(branch, self.item, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        verb = "unsilenced" if self.until is None else "silenced"
+        end = f" until {format_timestamp(self.until)}" if self.until and self.until != FOREVER else ""
+        return f"{format_provenance(self.provenance)} {verb} the rule {self.rule} at {log.format_item(self.item)}{end}"
+
 
 @kind("digest-planned")
 class DigestScheduled(Fact):
@@ -36,6 +53,19 @@ class DigestScheduled(Fact):
     """When the next digest is due, or ``None`` if the thread gets no more digests."""
     is_for_changed_plans: bool = False
     """Whether somebody has just asked for digests, which now also come in a week in which only plans have changed."""
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if self.due is None:
+            DIGEST_DUE_TIMES.drop(branch, self.item, index)
+            DIGESTS_FOR_CHANGED_PLANS.drop(branch, self.item, index)
+        else:
+            DIGEST_DUE_TIMES.put(branch, self.item, self.due, index)
+            if self.is_for_changed_plans:
+                DIGESTS_FOR_CHANGED_PLANS.put(branch, self.item, True, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        schedule = "no more digests" if self.due is None else f"its next digest at {format_timestamp(self.due)}"
+        return f"{log.format_item(self.item)} gets {schedule}"
 
 
 @kind("digest-due")
@@ -49,33 +79,10 @@ class DigestDue(FeatureInbound):
     has_changed_plans: bool = False
     """Whether a plan that these readers see has changed in the week, and that is a reason for a digest there."""
 
-
-def _fold_rule_silenced(branch: State, fact: RuleSilenced, index: Index, now: Instant) -> None:
-    silences = [silence for silence in SILENCED_RULES.of(branch).get(fact.item, ()) if silence.rule is not fact.rule]
-    if fact.until is not None:
-        silences.append(RuleSilence(fact.rule, fact.until, fact.provenance.login))
-    if silences:
-        SILENCED_RULES.put(branch, fact.item, tuple(silences), index)
-    else:
-        SILENCED_RULES.drop(branch, fact.item, index)
+    def describe(self, log: LogFormatter) -> str:
+        return f"the weekly digest in {log.format_item(self.item)} is due"
 
 
-def _fold_digest_scheduled(branch: State, fact: DigestScheduled, index: Index, now: Instant) -> None:
-    if fact.due is None:
-        DIGEST_DUE_TIMES.drop(branch, fact.item, index)
-        DIGESTS_FOR_CHANGED_PLANS.drop(branch, fact.item, index)
-    else:
-        DIGEST_DUE_TIMES.put(branch, fact.item, fact.due, index)
-        if fact.is_for_changed_plans:
-            DIGESTS_FOR_CHANGED_PLANS.put(branch, fact.item, True, index)
-
-
-def _fold_idle_observed(branch: State, fact: BotOnlyActivityObserved, index: Index, now: Instant) -> None:
+@apply_fact.register
+def _fold_idle_observed(fact: BotOnlyActivityObserved, branch: State, index: Index, now: Instant) -> None:
     IDLE_PERIODS.put(branch, fact.item, IdlePeriod(fact.since, fact.until), index)
-
-
-FOLDS = (
-    FactFold(RuleSilenced, _fold_rule_silenced),
-    FactFold(DigestScheduled, _fold_digest_scheduled),
-    FactFold(BotOnlyActivityObserved, _fold_idle_observed),
-)

@@ -2,15 +2,13 @@
 
 from bot.features.oversight.awareness.commands import COMMAND_HANDLERS, COMMAND_SPECS
 from bot.features.oversight.awareness.digest import DigestWriter, decide_digest
-from bot.features.oversight.awareness.facts import DIGESTS_FOR_CHANGED_PLANS, FOLDS
+from bot.features.oversight.awareness.facts import DIGESTS_FOR_CHANGED_PLANS
 from bot.features.oversight.awareness.news import facts as news_facts
-from bot.features.oversight.awareness.news import texts as news_texts
 from bot.features.oversight.awareness.news.worker import TurnAnnouncer
 from bot.features.oversight.awareness.next_step.thread import render_step_in_thread
 from bot.features.oversight.awareness.old_pins import facts as pin_facts
 from bot.features.oversight.awareness.old_pins.worker import OldPinWatcher
 from bot.features.oversight.awareness.signal import SILENCED_RULES
-from bot.features.oversight.awareness.texts import LOG_DESCRIPTIONS, MESSAGE_RENDERERS
 from bot.features.pulls.merging.replies import NEXT_STEP_RENDERERS
 from bot.orchestrator.feature import Extension, Feature
 from bot.state.feature_tables.activity import FREEING_TIMES, IDLE_PERIODS
@@ -19,7 +17,6 @@ from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
 AWARENESS = Feature(
     commands=COMMAND_SPECS,
     command_handlers=COMMAND_HANDLERS,
-    folds=(*FOLDS, *pin_facts.FOLDS, *news_facts.FOLDS),
     tables=(
         SILENCED_RULES,
         DIGEST_DUE_TIMES,
@@ -29,8 +26,6 @@ AWARENESS = Feature(
         pin_facts.PINS_MOVED_LATER,
         news_facts.TOLD_TURNS,
     ),
-    message_renderers=(*MESSAGE_RENDERERS, news_texts.MESSAGE_RENDERER),
-    log_descriptions=(*LOG_DESCRIPTIONS, *pin_facts.LOG_DESCRIPTIONS, *news_facts.LOG_DESCRIPTIONS),
     rules=(decide_digest, pin_facts.decide_old_pins, news_facts.decide_turns),
     workers=(DigestWriter, OldPinWatcher, TurnAnnouncer),
     extensions=(Extension(NEXT_STEP_RENDERERS, render_step_in_thread),),

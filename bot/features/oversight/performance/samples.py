@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from itertools import chain
 
-from bot.basics.vocabulary import DraftId, Instant, IssueId, UserId
+from bot.basics.vocabulary import OPERATOR, DraftId, Instant, IssueId, UserId
 from bot.features.agents.claims.facts import ClaimEnded, End
 from bot.features.agents.claims.inbounds import ClaimRefused, WorkCalled
 from bot.features.agents.claims.messages import WorkRefused
@@ -18,8 +18,8 @@ from bot.features.agents.runs.retired_kinds import PlanReviewCharged
 from bot.features.oversight.performance.progress import FINISHED_STATUS, NO_WORK_STATUS, MeasuredStatus, StatusTracker
 from bot.features.oversight.performance.slots import SlotTracker
 from bot.features.plans.drafts import facts as drafts
+from bot.features.plans.drafts.approved import DraftApproved
 from bot.features.plans.drafts.inbounds import BRIEF_STEP
-from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.inputs.texts_to_reread import REREAD_DELIVERY
 from bot.record import codec
 from bot.record.action import Reply
@@ -232,7 +232,7 @@ class SampleCollector:
                 self._add_draft_sample(draft_id, "tokens", spent.tokens)
             case drafts.DraftTextRecorded(draft_id, DraftAuthorKind.CREW):
                 self._record_crew_run(draft_id)
-            case drafts.DraftApproved(draft_id) if draft_id not in self._update_drafts:
+            case DraftApproved(draft_id) if draft_id not in self._update_drafts:
                 self._add_draft_sample(draft_id, "approved")
             case drafts.DraftEnded(draft_id, drafts.DraftEndReason.REJECTED):
                 self._add_draft_sample(draft_id, "rejected")

@@ -3,7 +3,6 @@
 from bot.features.oversight.review.plan_command import (
     PLAN_COMMAND_HANDLER,
     PLAN_COMMAND_SPEC,
-    PLAN_MESSAGE_RENDERER,
     PLAN_NEEDS,
 )
 from bot.orchestrator.feature import Feature
@@ -11,6 +10,5 @@ from bot.orchestrator.feature import Feature
 REVIEW = Feature(
     commands=(PLAN_COMMAND_SPEC,),
     command_handlers=(PLAN_COMMAND_HANDLER,),
-    message_renderers=(PLAN_MESSAGE_RENDERER,),
     decision_inputs=(PLAN_NEEDS,),
 )

@@ -52,7 +52,7 @@ from bot.orchestrator.inputs.decision_needs import (
 )
 from bot.orchestrator.inputs.name_lookup import get_thread_grammar, look_up_mention
 from bot.orchestrator.inputs.situation import Situation, TextRequest
-from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_sequence import MergeStep, is_pull
 from bot.orchestrator.say.reverts import render_revert_notices
 from bot.orchestrator.say.wording import truncate_list
@@ -91,6 +91,16 @@ class PlanShown(Message):
     item: IssueId
     prediction: MergePrediction | None = None
     """What GitHub showed when the command was given. Without it, the reply says what ecos has read."""
+
+    def render(self, audience: Audience) -> str:
+        """Render the merge order. A thread also gets the stage and the evidence, which the terminal prints itself."""
+        if audience.where is None or self.item not in audience.state.items:
+            return _render_merge_sequence(self, audience)
+        evidence = PlanEvidence(self.item, audience)
+        sections = evidence.render_sections() if evidence.has_verdicts_to_show else ()
+        stage = render_stage(self.item, audience)
+        reverts = render_revert_notices(self.item, audience, audience.language)
+        return join_blocks((stage, *reverts, *sections, _render_merge_sequence(self, audience)))
 
 
 @kind("merge-foreseen")
@@ -175,17 +185,6 @@ async def _read_proofs(pull: IssueId, asked: GatherRequest, asking: GatherSource
 
 PLAN_COMMAND_HANDLER = CommandHandler(Plan, _handle_plan)
 PLAN_NEEDS = DecisionNeeds(lambda inbound, state: (), ask=_gather_prediction)
-
-
-def _render_plan(message: PlanShown, audience: Audience) -> str:
-    """Render the merge order. A thread also gets the stage and the evidence, which the terminal prints itself."""
-    if audience.where is None or message.item not in audience.state.items:
-        return _render_merge_sequence(message, audience)
-    evidence = PlanEvidence(message.item, audience)
-    sections = evidence.render_sections() if evidence.has_verdicts_to_show else ()
-    stage = render_stage(message.item, audience)
-    reverts = render_revert_notices(message.item, audience, audience.language)
-    return join_blocks((stage, *reverts, *sections, _render_merge_sequence(message, audience)))
 
 
 def _render_merge_sequence(message: PlanShown, audience: Audience) -> str:
@@ -355,6 +354,3 @@ def render_partly_merged_cycle(path: ItemPath, audience: Audience) -> Markdown:
     return TEXTS[audience.language].plan_half(
         names=_render_cycle_path(path, audience), left=names, more=max(0, len(open_members) - MAX_NAMES_PER_SENTENCE)
     )
-
-
-PLAN_MESSAGE_RENDERER = MessageRenderer(PlanShown, _render_plan)

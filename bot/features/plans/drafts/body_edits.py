@@ -1,7 +1,7 @@
 """Keeps the writes of one issue's body apart, since each of them sends the whole body."""
 
 from bot.basics.vocabulary import Instant
-from bot.features.plans.drafts.facts import SECTION_ASPECTS, BodyEdit
+from bot.features.plans.drafts.details import SECTION_ASPECTS, BodyEdit
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.record.action import Action, RefreshItemAspect
 from bot.state.pending import is_beyond_clock_skew

@@ -12,33 +12,19 @@ from bot.basics.record import Record
 from bot.basics.vocabulary import DraftId, Index, IssueId, TextId
 from bot.crews import strict_json
 from bot.crews.brief import Brief
-from bot.features.plans.drafts.facts import (
-    SECTION_ASPECTS,
-    CrewAnswered,
-    DraftApproved,
-    DraftAsked,
-    DraftFact,
-    DraftTextRecorded,
-    SectionEnded,
-    SectionFact,
-)
+from bot.features.plans.drafts.approved import DraftApproved
+from bot.features.plans.drafts.details import SECTION_ASPECTS, SECTION_OUTCOME_DESCRIPTIONS, SectionEnded
+from bot.features.plans.drafts.facts import CrewAnswered, DraftAsked, DraftFact, DraftTextRecorded, SectionFact
 from bot.features.plans.drafts.inbounds import BRIEF_STEPS, COMPARISON_STEP, LOOKUPS_STEP, VERIFIER_STEP
-from bot.features.plans.drafts.log_descriptions import SECTION_OUTCOME_DESCRIPTIONS
-from bot.features.plans.drafts.log_descriptions import describe_draft_fact as spoken
 from bot.features.plans.drafts.writers.crew_budgets import CostBooked
 from bot.log.history import HistoryReader
-from bot.orchestrator.say.log_text import (
-    HistoryTracer,
-    LogFormatter,
-    TracedHistory,
-    format_provenance,
-    format_timestamp,
-)
+from bot.orchestrator.say.history_tracer import HistoryTracer, TracedHistory
 from bot.orchestrator.why.cause_history import CauseEvent, did_decision_take_effect, read_cause_events
 from bot.record import codec
 from bot.record.action import ActionId, Aspect, RefreshItemAspect, make_action_id
 from bot.record.draft import ModelUsage
 from bot.record.entry import Entry
+from bot.record.log_text import LogFormatter, format_provenance, format_timestamp
 from bot.record.payload import Decided, Done
 
 _RELEVANT_ENTRY_KINDS = frozenset((codec.get_kind_name(Decided), codec.get_kind_name(Done)))
@@ -225,7 +211,7 @@ class _HistoryRenderer(Record):
             case CostBooked(draft):
                 return f"draft {draft}: the model was asked, without a result"
             case fact:
-                return spoken(fact, self.say)
+                return fact.describe(self.say)
 
     def _render_event_details(self, event: DraftEvent, brief: Brief | None) -> Iterator[str]:
         """Yield the line that goes below an event's summary, if it has one, such as its cost or its trouble."""

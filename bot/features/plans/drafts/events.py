@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from bot.features.plans.drafts.facts import DraftApproved
+from bot.features.plans.drafts.approved import DraftApproved
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.record.payload import Decided
 from bot.state.events import Change, EventSource, StateTransition

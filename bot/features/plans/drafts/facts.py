@@ -1,62 +1,51 @@
-"""Defines the facts about drafts, and the details that record what a proposal showed on GitHub when it was judged."""
+"""Defines the facts about drafts and their sections."""
 
 from enum import StrEnum
 
-from bot.basics.record import Record
-from bot.basics.vocabulary import DraftId, Instant, IssueId, TextId
-from bot.record.action import Action, Aspect
-from bot.record.detail import FeatureDetail, WriteOutcomeDetail
-from bot.record.draft import SECTION_PURPOSES, CrewFault, DraftAuthorKind, DraftPurpose, ModelUsage, RepeatPeriod
-from bot.record.fact import Fact, PlanEntry
+from bot.basics.record import replace
+from bot.basics.vocabulary import DraftId, Index, Instant, IssueId, TextId
+from bot.features.plans.drafts.approved import DraftApproved
+from bot.features.plans.drafts.details import Cited, QuotedSession, StatusMark, apply_mark_changes
+from bot.features.plans.drafts.inbounds import BRIEF_STEPS
+from bot.features.plans.drafts.purposes import get_purpose_definition
+from bot.features.plans.drafts.session_quotes import list_sessions_awaiting_draft
+from bot.features.plans.drafts.spending import charge_draft
+from bot.features.plans.drafts.table import (
+    HANDLED_SESSIONS,
+    LINK_THEORY_SECTIONS,
+    OPEN_DRAFTS,
+    SECTION_TABLES,
+    SEEN_MASTERS,
+    Draft,
+    HandledSessions,
+    SeenStatuses,
+    find_revision,
+    get_seen_marks,
+    list_open_drafts,
+)
+from bot.record.draft import CrewFault, DraftAuthorKind, DraftPurpose, ModelUsage, RepeatPeriod
+from bot.record.draft_keys import make_notes_place
+from bot.record.fact import Fact
 from bot.record.kind import kind
-from bot.record.link import Provenance
-from bot.record.message import MistakeKind
-from bot.record.session import SessionId
-from bot.record.text import Span
-from bot.state.feature_tables.plans import PassageWork
+from bot.record.link import Origin, Provenance
+from bot.record.log_text import LogFormatter, format_provenance
+from bot.record.text import Place, Span
+from bot.state import graph
+from bot.state.feature_tables.approvals import DescriptionEdit
+from bot.state.feature_tables.plans import withdraw_passages_of_draft
+from bot.state.feature_tables.sessions import SESSIONS
+from bot.state.feature_tables.wishes import WISHES, WishStage, list_wishes
+from bot.state.fold.erasing import convert_origin_to_place
+from bot.state.model import State
+from bot.state.pending import DueErasure
+from bot.state.tables import FeatureTable
 
-SECTION_ASPECTS = {purpose: Aspect(purpose.value) for purpose in SECTION_PURPOSES}
-"""Maps each purpose whose approved draft becomes a section of the issue's body to the aspect that names the section."""
-LINK_THEORY_ASPECT = SECTION_ASPECTS[DraftPurpose.LINK_THEORY]
+JUDGING_TIMES = FeatureTable("judging-times", IssueId, Instant)
+"""For each plan whose suggestions a model may get, when it last got them, or 0.
 
-
-class Cited(Record, order=True):
-    """An item that a draft depends on, with a digest of the state that the item had then."""
-
-    item: IssueId
-    stamp: str
-    """The digest of the item's state. A different stamp later means that the item has changed."""
-
-
-class QuotedSession(Record):
-    """A session whose notes a draft quotes, as it was when the draft read it."""
-
-    session: SessionId
-    closed: bool
-    erasures: int
-    """The number of erasures that the session had."""
-    texts: tuple[TextId, ...] = ()
-    """The texts of the logged notes that the draft shows."""
-
-
-class MasterStatus(StrEnum):
-    """The status of a master issue."""
-
-    OPEN = "open"
-    BLOCKED = "blocked"
-    DONE = "done"
-    """The master issue is open, and all of its work is done."""
-    CLOSED = "closed"
-
-
-class StatusMark(Record):
-    """The recorded status of a linked master issue, or of one item of its finished work."""
-
-    master: IssueId
-    item: IssueId
-    """The item that has the status: ``master`` itself, or finished work of it."""
-    status: MasterStatus | None
-    """The status of ``item``. None removes the mark."""
+Only ``--auto-update`` adds a row, so a section that an earlier version has set to update itself has none. A row
+outlives ``--stop``, so that starting again allows no second run on the same day.
+"""
 
 
 @kind("masters-noted")
@@ -67,6 +56,24 @@ class MastersNoted(Fact):
     marks: tuple[StatusMark, ...]
     draft: DraftId | None = None
     """If this is set, the marks count as seen only once this draft is settled. Otherwise they count from now on."""
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        """Record the master issues' statuses as seen, or store them in the draft that will report them."""
+        if self.draft is None:
+            record_seen_marks(branch, self.item, self.marks, index)
+        elif draft := OPEN_DRAFTS.of(branch).get(self.draft):
+            OPEN_DRAFTS.put(branch, self.draft, replace(draft, news=self.marks), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        states = [
+            f"{log.format_item(mark.item)} is {mark.status or 'not watched any more'}"
+            for mark in self.marks
+            if mark.item == mark.master
+        ]
+        if work_count := len(self.marks) - len(states):
+            states.append(f"changes of finished work: {work_count}")
+        reader = f"draft {self.draft}" if self.draft else log.format_item(self.item)
+        return f"noted for {reader}: {'; '.join(states) or 'no change'}"
 
 
 class DraftEndReason(StrEnum):
@@ -118,6 +125,51 @@ class DraftAsked(Fact):
     replaces: tuple[DraftId, ...] = ()
     """The drafts in whose place this one is asked for, and those that they had replaced, the newest last."""
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        """Add the requested draft to the open drafts, with the closed sessions that wait for it."""
+        sessions = (
+            list_sessions_awaiting_draft(self.item, branch)
+            if get_purpose_definition(self.purpose).shows_session_notes
+            else ()
+        )
+        draft = Draft(
+            item=self.item,
+            purpose=self.purpose,
+            by=self.provenance,
+            at=self.at,
+            auto=self.auto,
+            anew=self.anew,
+            unasked=self.unasked,
+            sessions=sessions,
+            since=self.since,
+            domain=self.domain,
+            wish=self.wish,
+            revises=self.revises,
+            agent=self.agent,
+            repositories=self.repositories,
+            is_plan=self.is_plan,
+            script=self.script,
+            copy=self.copy,
+            looks_first=self.looks_first,
+            every=self.every,
+            replaces=self.replaces,
+        )
+        OPEN_DRAFTS.put(branch, self.draft, draft, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        item = log.format_item(self.item)
+        if self.unasked and self.purpose is DraftPurpose.UPDATES:
+            return f"a master issue linked to {item} changed, so an update is drafted: {self.draft}"
+        if self.unasked:
+            return f"{self.provenance.login} closed a session of {item}, so its findings are drafted: {self.draft}"
+        suffix = ""
+        if self.auto:
+            suffix = ", to be kept up to date"
+        elif self.anew:
+            suffix = ", anew"
+        request = f"asked for a draft ({self.purpose.value}) for {item}"
+        return f"{format_provenance(self.provenance)} {request}{suffix}: {self.draft}"
+
 
 @kind("crew-answered")
 class CrewAnswered(Fact):
@@ -132,6 +184,25 @@ class CrewAnswered(Fact):
     """The items that the draft is made from, with their stamps. If it is empty, the earlier ones stay."""
     booked: ModelUsage = ModelUsage()
     """The cost that was booked in advance for the step's model calls."""
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        """Append a finished step to its draft, and replace the cost that was booked for it with the actual cost."""
+        draft = OPEN_DRAFTS.of(branch).get(self.draft)
+        if draft is None:
+            return
+        updated_draft = replace(
+            draft,
+            steps=(*draft.steps, (self.step, self.answer)),
+            stands=self.stands or draft.stands,
+        )
+        OPEN_DRAFTS.put(branch, self.draft, updated_draft, index)
+        charge_draft(branch, self.draft, index, now, spent=self.spent, booked=self.booked)
+
+    def describe(self, log: LogFormatter) -> str:
+        if self.step in BRIEF_STEPS:
+            return f"draft {self.draft}: ecos noted the facts to write it from; `ecos why {self.draft}` says more"
+        calls = f", {self.spent.calls} calls, {self.spent.tokens} tokens" if self.spent.calls else ""
+        return f"draft {self.draft}: {self.step} said {log.quote_text(self.answer)}{calls}"
 
 
 @kind("drafted")
@@ -153,6 +224,31 @@ class DraftTextRecorded(Fact):
     """The time of that edit. Only reactions after it count."""
     fault: CrewFault | None = None
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        """Store the text of an open draft. If a person edited it, also record that person's latest edit."""
+        draft = OPEN_DRAFTS.of(branch).get(self.draft)
+        if draft is None:
+            return
+        edits = draft.edits
+        if self.by is not None:
+            edits = (*(edit for edit in edits if edit.by != self.by.by), DescriptionEdit(self.at, self.by.by))
+        updated_draft = replace(
+            draft,
+            edits=edits,
+            engine=self.engine,
+            body=self.body,
+            cites=self.cites,
+            fault=self.fault,
+            edited_at=self.at,
+            proposed=draft.proposed or index,
+        )
+        OPEN_DRAFTS.put(branch, self.draft, updated_draft, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        author = format_provenance(self.by) if self.by else f"the {self.engine.value}"
+        dropped_note = f", {self.dropped} sentences dropped" if self.dropped else ""
+        return f"{author} drafted {self.draft}, resting on {len(self.cites)} items{dropped_note}"
+
 
 @kind("notes-quoted")
 class NotesQuoted(Fact):
@@ -162,22 +258,14 @@ class NotesQuoted(Fact):
     quotes: tuple[QuotedSession, ...]
     extends: DraftId | None = None
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        """Store in the open draft which sessions it quotes, and which approved draft it extends."""
+        draft = OPEN_DRAFTS.of(branch).get(self.draft)
+        if draft is not None:
+            OPEN_DRAFTS.put(branch, self.draft, replace(draft, quotes=self.quotes, extends=self.extends), index)
 
-@kind("draft-approved")
-class DraftApproved(Fact):
-    """Records that a draft was approved. The approval holds for the text ``body`` and no other.
-
-    That is the draft's text, or else ``ProposalSeen.trimmed``.
-    """
-
-    draft: DraftId
-    body: TextId
-    provenance: Provenance
-    at: Instant
-    together: bool | None = None
-    """Whether the approver asked that the issues of a split run together. It is None if they did not choose."""
-    engine: DraftAuthorKind | None = None
-    """Who wrote ``body``, if that is not the draft's own text. Older entries lack it, and there a crew did."""
+    def describe(self, log: LogFormatter) -> str:
+        return f"draft {self.draft} quotes the sessions {', '.join(quote.session for quote in self.quotes)}"
 
 
 @kind("draft-ended")
@@ -189,6 +277,27 @@ class DraftEnded(Fact):
     provenance: Provenance | None = None
     """The person who ended the draft, or None if no person did."""
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        """Remove a draft that ended without approval, and schedule the erasure of its copies of notes."""
+        draft = OPEN_DRAFTS.of(branch).get(self.draft)
+        if draft is None:
+            return
+        OPEN_DRAFTS.drop(branch, self.draft, index)
+        mark_sources_handled(
+            branch, draft, index, still_pending=self.ending in (DraftEndReason.REPLACED, DraftEndReason.STALE)
+        )
+        _end_proposed_wishes(branch, draft, self, index)
+        if draft.quotes:
+            schedule_notes_erasure(branch, self.draft, make_notes_place(self.draft, draft.item), index)
+            if draft.comment is not None:  # the webhooks of edits contain the notes too
+                schedule_notes_erasure(
+                    branch, self.draft, convert_origin_to_place(Origin(draft.item, draft.comment)), index
+                )
+
+    def describe(self, log: LogFormatter) -> str:
+        editor = f", by {format_provenance(self.provenance)}" if self.provenance else ""
+        return f"draft {self.draft} is {self.ending.value}{editor}"
+
 
 @kind("judging-allowed")
 class JudgingAllowed(Fact):
@@ -197,6 +306,13 @@ class JudgingAllowed(Fact):
     item: IssueId
     provenance: Provenance
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if self.item not in JUDGING_TIMES.of(branch):
+            JUDGING_TIMES.put(branch, self.item, Instant(0), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{format_provenance(self.provenance)} let a model judge the suggestions of {log.format_item(self.item)}"
+
 
 @kind("auto-update-started")
 class AutoUpdateStarted(Fact):
@@ -204,6 +320,13 @@ class AutoUpdateStarted(Fact):
 
     item: IssueId
     provenance: Provenance
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if section := LINK_THEORY_SECTIONS.of(branch).get(self.item):
+            LINK_THEORY_SECTIONS.put(branch, self.item, replace(section, auto=self.provenance), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{format_provenance(self.provenance)} had the section of {log.format_item(self.item)} kept up to date"
 
 
 @kind("auto-update-stopped")
@@ -214,6 +337,20 @@ class AutoUpdateStopped(Fact):
     purpose: DraftPurpose
     provenance: Provenance | None = None
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        """Turn off the automatic updates of a section, and drop those that are being drafted."""
+        section = SECTION_TABLES[self.purpose].of(branch).get(self.item)
+        if section is not None:
+            SECTION_TABLES[self.purpose].put(branch, self.item, replace(section, auto=None), index)
+        drop_auto_update_drafts(branch, self.item, self.purpose, index)
+        graph.bump_item_version(branch, self.item, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        stopped = f"{self.purpose.value} of {log.format_item(self.item)} is not kept up to date any more"
+        if self.provenance:
+            return f"{stopped} by {format_provenance(self.provenance)}"
+        return f"{stopped}: somebody edited it, or who asked for it lost the right"
+
 
 @kind("section-declined")
 class SectionDeclined(Fact):
@@ -223,96 +360,83 @@ class SectionDeclined(Fact):
     provenance: Provenance
     purpose: DraftPurpose = DraftPurpose.LINK_THEORY
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        """Remove a section that a person undid, along with its gaps and the automatic updates that are
+        being drafted.
+        """
+        section = SECTION_TABLES[self.purpose].of(branch).get(self.item)
+        if section is not None and section.approved_draft is not None:
+            withdraw_passages_of_draft(branch, self.item, section.approved_draft, index)
+        schedule_section_erasure(branch, self.item, self.purpose, index)
+        SECTION_TABLES[self.purpose].drop(branch, self.item, index)
+        drop_auto_update_drafts(branch, self.item, self.purpose, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        section = get_purpose_definition(self.purpose).undo_name
+        return f"{format_provenance(self.provenance)} had ecos remove the {section} of {log.format_item(self.item)}"
+
 
 SectionFact = AutoUpdateStopped | SectionDeclined
 """The facts about an item's section, not about a draft."""
 DraftFact = DraftAsked | CrewAnswered | NotesQuoted | DraftTextRecorded | DraftApproved | DraftEnded | SectionFact
 
 
-@kind("redrafted")
-class DraftEditedByPerson(FeatureDetail):
-    """A person's version of a draft, made by editing the comment that proposes it."""
-
-    text: TextId
-
-
-@kind("quotation-erased")
-class QuotationErased(FeatureDetail):
-    """Says that something which ``draft`` quotes is gone: a note was erased, or a statement has left the issue."""
-
-    draft: DraftId
+def record_seen_marks(branch: State, item: IssueId, changes: tuple[StatusMark, ...], index: Index) -> None:
+    """Apply ``changes`` to the statuses of linked master issues that ``item`` has seen."""
+    if marks := apply_mark_changes(get_seen_marks(item, branch), changes):
+        SEEN_MASTERS.put(branch, item, SeenStatuses(marks), index)
+    else:
+        SEEN_MASTERS.drop(branch, item, index)
 
 
-@kind("proposal-seen")
-class ProposalSeen(FeatureDetail):
-    """What the comment that proposes ``draft`` shows on GitHub at the moment when somebody approves the draft."""
+def _end_proposed_wishes(branch: State, draft: Draft, fact: DraftEnded, index: Index) -> None:
+    """End the wishes whose new issues were in ``draft``, unless a revision carries them on."""
+    wishes = list_wishes(draft.item, branch)
+    is_revised = fact.ending is DraftEndReason.REPLACED and find_revision(fact.draft, branch)
+    if not wishes or draft.purpose is not DraftPurpose.SPLIT or is_revised:
+        return
+    is_rejected = fact.ending is DraftEndReason.REJECTED and fact.provenance is not None
+    stage = WishStage.REJECTED if is_rejected else WishStage.UNANSWERED
+    updated = (
+        replace(wish, stage=stage)
+        if wish.stage is WishStage.PROPOSED and (draft.body or wish.draft == fact.draft)
+        else wish
+        for wish in wishes
+    )
+    WISHES.put(branch, draft.item, tuple(updated), index)
 
-    draft: DraftId
-    text: TextId | None = None
-    """The draft's own text, if the comment shows exactly that.
 
-    It is None if the comment shows other words, or if GitHub could not be asked.
+def mark_sources_handled(branch: State, draft: Draft, index: Index, *, still_pending: bool = False) -> None:
+    """Mark the master issues' news and the closed sessions that ``draft`` covers as handled.
+
+    With ``still_pending``, they wait for another draft instead. Deleted sessions are forgotten.
     """
-    since: Instant = Instant(0)
-    """The time since which the comment has been unchanged, by GitHub's clock."""
-    edited: bool = False
-    """Whether ``since`` is the time of an edit rather than the time at which the comment was written."""
-    flaw: MistakeKind | None = None
-    """The reason why the text cannot be written into the issue, if there is one."""
-    listed_items: tuple[IssueId, ...] = ()
-    """The items in the text's list of new links."""
-    trimmed: TextId | None = None
-    """The section without that list, and without the items that a person has deleted from it."""
-    engine: DraftAuthorKind | None = None
-    """Who wrote ``trimmed``."""
-    gaps: tuple[PlanEntry, ...] | None = None
-    """The gaps that the plan has once a comparison is approved."""
-    answers: tuple[PassageWork, ...] = ()
-    """The work that the comparison has found for the plan's passages."""
+    if draft.news and not still_pending:
+        record_seen_marks(branch, draft.item, draft.news, index)
+    draft_sessions = {*draft.sessions, *(quote.session for quote in draft.quotes if quote.closed)}
+    if draft_sessions:
+        before = {*(HANDLED_SESSIONS.of(branch).get(draft.item) or HandledSessions()).sessions}
+        after = before - draft_sessions if still_pending else before | draft_sessions
+        existing_sessions = sorted(session_id for session_id in after if session_id in SESSIONS.of(branch))
+        HANDLED_SESSIONS.put(branch, draft.item, HandledSessions(tuple(existing_sessions)), index)
 
 
-class CommentTimes(Record):
-    """When a proposal's comment has changed, by GitHub's clock."""
-
-    updated_at: Instant
-    since: Instant
-    """The time of the last change that was not a note of ecos."""
-    edited: bool
-    """Whether ``since`` is the time of an edit rather than the time at which the comment was written."""
+def schedule_notes_erasure(branch: State, draft_id: DraftId, place: Place, index: Index) -> None:
+    """Schedule the erasure of a draft's copy of notes, which is stored at ``place``."""
+    erasure = DueErasure(index, f"crew:{draft_id}:report", "the draft's copy of notes is not needed any more")
+    branch.due_erasures = branch.due_erasures.set(place, erasure)
 
 
-@kind("proposal-noted")
-class ProposalNoted(WriteOutcomeDetail):
-    """The detail of a receipt which records that ecos wrote a note into a proposal at GitHub's time ``at``."""
-
-    before: CommentTimes
-    at: Instant
-    was: str
-    """The digest of the comment's text before the change, which shows whether a person had edited it."""
+def drop_auto_update_drafts(branch: State, item: IssueId, purpose: DraftPurpose, index: Index) -> None:
+    """Remove the open drafts that are automatic updates of the section of ``item``."""
+    for draft_id in [
+        draft_id for draft_id in list_open_drafts(item, branch, purpose) if OPEN_DRAFTS.of(branch)[draft_id].anew
+    ]:
+        OPEN_DRAFTS.drop(branch, draft_id, index)
 
 
-@kind("proposal-edit-overwritten")
-class ProposalEditOverwritten(FeatureDetail):
-    """Records that ecos overwrote the person's edit of a proposal when it wrote a note."""
-
-
-class SectionEnd(StrEnum):
-    """The outcome of an attempt to write or remove a section in an issue's body."""
-
-    WRITTEN = "written"
-    GONE = "gone"
-    THEIRS = "theirs"
-    """A person edited or removed the section, so ecos left it alone."""
-    UNPLACED = "unplaced"
-    """The section did not fit into the body, and a notice in the thread says so."""
-
-
-@kind("section-ended")
-class SectionEnded(WriteOutcomeDetail):
-    """The detail of a receipt that holds the outcome of writing or removing a section."""
-
-    end: SectionEnd
-
-
-class BodyEdit(Action):
-    """The base class of the actions that edit an issue's body outside of its sections."""
+def schedule_section_erasure(branch: State, item: IssueId, purpose: DraftPurpose, index: Index) -> None:
+    """Schedule the erasure of the stored texts of the section of ``item``, if that section shows notes of sessions."""
+    section = SECTION_TABLES[purpose].of(branch).get(item)
+    if section is not None and get_purpose_definition(purpose).shows_session_notes:
+        schedule_notes_erasure(branch, section.draft, make_notes_place(section.draft, item), index)

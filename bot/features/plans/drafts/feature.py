@@ -4,21 +4,19 @@ from bot.features.plans.drafts import proposal_editing, proposal_notes
 from bot.features.plans.drafts.commands import COMMAND_SPECS
 from bot.features.plans.drafts.draft_history import TRACE
 from bot.features.plans.drafts.events import EVENTS
-from bot.features.plans.drafts.folds import FOLDS, RECEIPTS
+from bot.features.plans.drafts.facts import JUDGING_TIMES
+from bot.features.plans.drafts.folds import RECEIPTS
 from bot.features.plans.drafts.follow_up_rules import close_ended_proposals, refresh_affected_sections
 from bot.features.plans.drafts.handlers import COMMAND_HANDLERS
-from bot.features.plans.drafts.judging import facts as judging_facts
 from bot.features.plans.drafts.judging import rules as judging_rules
 from bot.features.plans.drafts.judging.worker import SuggestionJudge
-from bot.features.plans.drafts.log_descriptions import LOG_DESCRIPTIONS
 from bot.features.plans.drafts.needs import NEEDS
 from bot.features.plans.drafts.proposal_closing import CLOSE_PROPOSAL_WRITE
 from bot.features.plans.drafts.purposes import PURPOSES, SECTION_DEFINITIONS
 from bot.features.plans.drafts.rule import decide_draft_inbound
 from bot.features.plans.drafts.section_undo import REVERSALS
-from bot.features.plans.drafts.settled_texts import SETTLED_RENDERER
 from bot.features.plans.drafts.table import HANDLED_SESSIONS, OPEN_DRAFTS, SECTION_TABLES, SEEN_MASTERS
-from bot.features.plans.drafts.texts import MESSAGE_RENDERERS, explain_drafts
+from bot.features.plans.drafts.texts import explain_drafts
 from bot.features.plans.drafts.watchers.master_watcher import MasterWatcher
 from bot.features.plans.drafts.watchers.proposal_watcher import ProposalWatcher
 from bot.features.plans.drafts.watchers.section_updater import SectionUpdater
@@ -33,26 +31,17 @@ from bot.state.feature_tables.planning_usage import PLANNING_USAGE
 DRAFTS = Feature(
     commands=COMMAND_SPECS,
     command_handlers=COMMAND_HANDLERS,
-    folds=(*FOLDS, crew_budgets.FOLD, *judging_facts.FOLDS),
     tables=(
         OPEN_DRAFTS,
         HANDLED_SESSIONS,
         SEEN_MASTERS,
         PLANNING_USAGE,
-        judging_facts.JUDGING_TIMES,
+        JUDGING_TIMES,
         *SECTION_TABLES.values(),
     ),
-    message_renderers=(*MESSAGE_RENDERERS, SETTLED_RENDERER),
     receipt_handlers=(*RECEIPTS, proposal_editing.RECEIPT, proposal_notes.RECEIPT),
     write_kinds=(*WRITES, CLOSE_PROPOSAL_WRITE, proposal_editing.WRITE, proposal_notes.WRITE),
     maintained_aspects=MAINTAINED_ASPECTS,
-    log_descriptions=(
-        *LOG_DESCRIPTIONS,
-        *crew_budgets.LOG_DESCRIPTIONS,
-        *judging_facts.LOG_DESCRIPTIONS,
-        *proposal_editing.LOG_DESCRIPTIONS,
-        *proposal_notes.LOG_DESCRIPTIONS,
-    ),
     item_explainers=(explain_drafts,),
     undo_handlers=REVERSALS,
     history_tracers=(TRACE,),

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from operator import itemgetter
 
 from bot.basics.vocabulary import DraftId, IssueId, TextId
-from bot.features.plans.drafts.facts import SECTION_ASPECTS, SectionEnd, SectionEnded
+from bot.features.plans.drafts.details import SECTION_ASPECTS, SectionEnd, SectionEnded
 from bot.features.plans.drafts.handlers import is_draft_stale
 from bot.features.plans.drafts.proposal_closing import CloseProposal
 from bot.features.plans.drafts.purposes import get_purpose_definition

@@ -6,23 +6,21 @@ A draft depends on its text and on the items that it cites. When these change, i
 from collections.abc import Iterator, Sequence
 from hashlib import sha256
 
-from bot.basics.vocabulary import FOREVER, DraftId, Instant, IssueId, Permission
+from bot.basics.vocabulary import FOREVER, OPERATOR, DraftId, Instant, IssueId, Permission
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.command import CommandText
 from bot.commands.times import find_start_of_day
 from bot.features.plans.drafts import needs, new_links, stamps
+from bot.features.plans.drafts.approved import DraftApproved
 from bot.features.plans.drafts.commands import Approve, Docs, Drafts, Reject, Research
+from bot.features.plans.drafts.details import LINK_THEORY_ASPECT, ProposalSeen, QuotationErased
 from bot.features.plans.drafts.facts import (
-    LINK_THEORY_ASPECT,
     AutoUpdateStarted,
     AutoUpdateStopped,
-    DraftApproved,
     DraftAsked,
     DraftEnded,
     DraftEndReason,
     JudgingAllowed,
-    ProposalSeen,
-    QuotationErased,
 )
 from bot.features.plans.drafts.messages import (
     AgentNeedsTerminal,
@@ -44,7 +42,6 @@ from bot.features.plans.drafts.table import (
     list_open_drafts,
 )
 from bot.orchestrator.inputs.command_answer import (
-    OPERATOR,
     CommandAnswer,
     CommandHandler,
     CommandSubject,
@@ -57,7 +54,8 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import RefreshItemAspect
 from bot.record.draft import PROPOSAL_EXPIRY, DraftPurpose, RepeatPeriod
 from bot.record.fact import Fact
-from bot.record.link import LinkAddedByCommand, Provenance
+from bot.record.link import Provenance
+from bot.record.link_facts import LinkAddedByCommand
 from bot.record.message import LateCommandSkipped, Message, MistakeKind, MistakeNoted
 from bot.record.observed import LateCommandSkipReason
 from bot.record.text import Span

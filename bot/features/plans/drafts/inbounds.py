@@ -1,10 +1,11 @@
 """Defines the inbounds that the drafts feature creates itself: a crew's steps and its report, reactions, and timers."""
 
 from bot.basics.vocabulary import DraftId, Instant, IssueId, TextId
-from bot.features.plans.drafts.facts import Cited, QuotedSession, StatusMark
+from bot.features.plans.drafts.details import Cited, QuotedSession, StatusMark
 from bot.record.draft import BibliographyPapersChecked, CrewFault, DraftAuthorKind, ModelUsage
 from bot.record.inbound import Actor, CrewOutputInbound, FeatureInbound
 from bot.record.kind import kind
+from bot.record.log_text import LogFormatter
 
 LOOKUPS_STEP = "lookups"
 """The name of the step in which ecos records which files the planner of a split read."""
@@ -38,6 +39,9 @@ class CrewStepped(CrewOutputInbound):
     @property
     def items_whose_texts_crew_gets(self) -> tuple[IssueId, ...] | None:
         return tuple(cited.item for cited in self.stands if cited.stamp) if self.stands else None
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"draft {self.draft} of {log.format_item(self.item)}: {self.step} answered"
 
 
 @kind("crew-reported")
@@ -75,6 +79,11 @@ class CrewReported(CrewOutputInbound):
     agent: str = ""
     """The profile whose agent has failed to plan, if that is the ``fault``."""
 
+    def describe(self, log: LogFormatter) -> str:
+        outcome = "drafted it" if self.body is not None else "could not"
+        reason = f" ({self.trouble or self.fault})" if self.trouble or self.fault else ""
+        return f"draft {self.draft} of {log.format_item(self.item)}: the {self.engine.value} {outcome}{reason}"
+
 
 @kind("draft-lapsed")
 class DraftLapsed(FeatureInbound):
@@ -82,6 +91,9 @@ class DraftLapsed(FeatureInbound):
 
     draft: DraftId
     item: IssueId
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"nobody approved or rejected draft {self.draft} of {log.format_item(self.item)} in time"
 
 
 @kind("proposal-found-closed")
@@ -93,12 +105,18 @@ class ProposalFoundClosed(FeatureInbound):
     draft: DraftId
     item: IssueId
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"the proposal of draft {self.draft} of {log.format_item(self.item)} says that it has ended"
+
 
 @kind("section-due")
 class SectionDue(FeatureInbound):
     """Reports that something which the section of ``item`` depends on has changed, so the section needs an update."""
 
     item: IssueId
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"what the section of {log.format_item(self.item)} rests on changed"
 
 
 @kind("draft-judged")
@@ -114,12 +132,19 @@ class DraftJudged(FeatureInbound):
     at: Instant
     """The time of the reaction, by GitHub's clock."""
 
+    def describe(self, log: LogFormatter) -> str:
+        thumb = "👍" if self.approves else "👎"
+        return f"{self.by.login} gave {thumb} to draft {self.draft} of {log.format_item(self.item)}"
+
 
 @kind("findings-due")
 class SessionNotesDue(FeatureInbound):
     """Reports that a session of ``item`` is closed, so its findings can be proposed."""
 
     item: IssueId
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"a closed session of {log.format_item(self.item)} waits for its draft"
 
 
 @kind("notes-read")
@@ -136,6 +161,10 @@ class NotesRead(FeatureInbound):
     unheard: int = 0
     """The number of replicas that may have more notes."""
 
+    def describe(self, log: LogFormatter) -> str:
+        findings = "new findings" if self.body else "no new findings"
+        return f"draft {self.draft} of {log.format_item(self.item)}: the sessions have {findings}"
+
 
 @kind("draft-outdated")
 class DraftOutdated(FeatureInbound):
@@ -143,6 +172,9 @@ class DraftOutdated(FeatureInbound):
 
     draft: DraftId
     item: IssueId
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"something that draft {self.draft} of {log.format_item(self.item)} quotes is gone or has changed"
 
 
 @kind("masters-seen")
@@ -155,6 +187,9 @@ class MastersSeen(FeatureInbound):
     """Whether the changes need a new draft that reports them."""
     draft: DraftId | None = None
     """The draft that reports the changes, if there is one already."""
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the master issues linked to {log.format_item(self.item)} were compared"
 
 
 def make_step_cause(draft: DraftId, step: str) -> str:

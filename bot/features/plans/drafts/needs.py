@@ -8,7 +8,7 @@ from bot.basics.record import replace
 from bot.basics.vocabulary import FOREVER, DraftId, InstallationId, IssueId, RepoId
 from bot.features.plans.drafts import new_links, proposal_check, proposal_notes, stamps
 from bot.features.plans.drafts.commands import Approve, Docs, Drafts, Reject, Research, Split
-from bot.features.plans.drafts.facts import (
+from bot.features.plans.drafts.details import (
     SECTION_ASPECTS,
     DraftEditedByPerson,
     ProposalEditOverwritten,

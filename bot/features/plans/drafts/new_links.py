@@ -8,10 +8,11 @@ import re
 from collections.abc import Container, Iterable
 
 from bot.basics.vocabulary import IssueId, RepoName
-from bot.features.plans.drafts.facts import DraftApproved
+from bot.features.plans.drafts.approved import DraftApproved
 from bot.features.plans.drafts.table import LINK_THEORY_SECTIONS, OPEN_DRAFTS, Draft
 from bot.record.draft import DraftPurpose
-from bot.record.link import Link, LinkAddedByCommand, Origin
+from bot.record.link import Link, Origin
+from bot.record.link_facts import LinkAddedByCommand
 from bot.state.feature_tables.unlinked_pairs import was_unlinked
 from bot.state.model import State
 from bot.state.visibility import may_link_items

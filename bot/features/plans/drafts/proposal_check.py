@@ -4,7 +4,7 @@ import re
 import unicodedata
 
 from bot.basics.vocabulary import DraftId, IssueId, IssueRef
-from bot.features.plans.drafts.facts import SECTION_ASPECTS, ProposalSeen
+from bot.features.plans.drafts.details import SECTION_ASPECTS, ProposalSeen
 from bot.features.plans.drafts.section import BodyTooLong, place_section
 from bot.features.plans.drafts.table import ApprovedSection, Draft
 from bot.features.plans.drafts.texts import DRAFT_SECTION

@@ -20,6 +20,7 @@ from bot.record.action import Action
 from bot.record.detail import Details, WriteOutcomeDetail
 from bot.record.draft import DraftPurpose
 from bot.record.kind import kind
+from bot.record.log_text import LogFormatter
 
 
 @kind("close-proposal")
@@ -42,6 +43,9 @@ class ProposalClosed(WriteOutcomeDetail):
 
     was: str
     """The digest of the comment's text before the change, which shows whether a person had edited it."""
+
+    def describe(self, log: LogFormatter) -> str:
+        return "it no longer asks for approval"
 
 
 async def close_proposal(task: WriteTask) -> WriteResult:

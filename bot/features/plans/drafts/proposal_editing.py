@@ -8,9 +8,8 @@ from collections.abc import Iterator
 from copy import replace
 
 from bot.basics.record import Record
-from bot.basics.vocabulary import DraftId, Index, Instant, IssueId, TextId
+from bot.basics.vocabulary import OPERATOR, DraftId, Index, Instant, IssueId, TextId
 from bot.features.plans.drafts.facts import DraftTextRecorded
-from bot.features.plans.drafts.folds import fold_draft_text
 from bot.features.plans.drafts.handlers import APPROVAL_PERMISSION
 from bot.features.plans.drafts.proposal_check import extract_draft_text, is_same_text
 from bot.features.plans.drafts.section import place_section
@@ -22,12 +21,11 @@ from bot.github.writes.classify import CallSuccess, postpone_or_give_up, send_an
 from bot.github.writes.own_comments import build_comment_path
 from bot.github.writes.task import GivenUp, WritePerformed, WriteResult, WriteTask
 from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
-from bot.orchestrator.inputs.command_answer import OPERATOR, build_submitter_provenance
+from bot.orchestrator.inputs.command_answer import build_submitter_provenance
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.log_text import LogDescription, format_provenance
 from bot.record.action import Action
 from bot.record.detail import Details, WriteOutcomeDetail
 from bot.record.draft import DraftAuthorKind
@@ -35,6 +33,7 @@ from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import Actor, FeatureInbound, Inbound
 from bot.record.kind import kind
 from bot.record.link import Provenance
+from bot.record.log_text import LogFormatter, format_provenance
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.payload import Done
 from bot.state import keys
@@ -54,6 +53,9 @@ class ProposalEditSubmitted(FeatureInbound):
     shown: TextId
     text: TextId
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"{self.by.login} edited draft {self.draft} on the dashboard"
+
 
 @kind("edit-proposal")
 class EditProposal(Action):
@@ -72,6 +74,9 @@ class ProposalEdited(WriteOutcomeDetail):
 
     at: Instant
     """The time of the edit, by GitHub's clock."""
+
+    def describe(self, log: LogFormatter) -> str:
+        return "it shows the edited draft"
 
 
 class ProposalEditWriteInput(Record):
@@ -170,7 +175,7 @@ def _record_written_edit(branch: State, pending: PendingAction, done: Done, inde
         # The editor's approval may be dated by either clock.
         at=min(edited.at, now),
     )
-    fold_draft_text(branch, recorded, index, now)
+    recorded.fold(branch, index, now)
 
 
 NEEDS = DecisionNeeds(_list_state_keys, _list_editors)
@@ -186,10 +191,4 @@ WRITE = WriteKind(
         f"in {log.format_item(action.item)}"
     ),
     render=_prepare_edit,
-)
-LOG_DESCRIPTIONS = (
-    LogDescription(
-        ProposalEditSubmitted, lambda edit, _: f"{edit.by.login} edited draft {edit.draft} on the dashboard"
-    ),
-    LogDescription(ProposalEdited, lambda *_: "it shows the edited draft"),
 )

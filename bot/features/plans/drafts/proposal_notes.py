@@ -8,7 +8,7 @@ from copy import replace
 
 from bot.basics.record import Record
 from bot.basics.vocabulary import DraftId, Index, Instant, IssueId, RepoId, TextId
-from bot.features.plans.drafts.facts import CommentTimes, ProposalNoted
+from bot.features.plans.drafts.details import CommentTimes, ProposalNoted
 from bot.features.plans.drafts.proposal_check import extract_draft_text, is_same_text
 from bot.features.plans.drafts.table import OPEN_DRAFTS, Draft
 from bot.features.plans.drafts.texts import DRAFT_SECTION
@@ -23,11 +23,11 @@ from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePrior
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.log_text import LogDescription
 from bot.record.action import Action
 from bot.record.detail import Details
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import kind
+from bot.record.log_text import LogFormatter
 from bot.record.payload import Done
 from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
@@ -55,6 +55,9 @@ class ProposalNoteDue(FeatureInbound):
 
     item: IssueId
     note: ProposalNote
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the proposal of draft {self.note.draft} has a new note"
 
 
 @kind("write-proposal-note")
@@ -184,8 +187,4 @@ WRITE = WriteKind(
         f"write a note into the proposal of draft {action.note.draft} in {log.format_item(action.item)}"
     ),
     render=_prepare_note,
-)
-LOG_DESCRIPTIONS = (
-    LogDescription(ProposalNoteDue, lambda due, log: f"the proposal of draft {due.note.draft} has a new note"),
-    LogDescription(ProposalNoted, lambda *_: "the proposal shows the note"),
 )

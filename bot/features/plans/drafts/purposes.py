@@ -11,7 +11,7 @@ from bot.basics.record import Record
 from bot.basics.registry import Registry
 from bot.basics.vocabulary import DraftId, IssueId
 from bot.features.plans.drafts import session_quotes, stamps
-from bot.features.plans.drafts.facts import DraftApproved
+from bot.features.plans.drafts.approved import DraftApproved
 from bot.features.plans.drafts.table import Draft
 from bot.orchestrator.inputs.command_answer import CommandAnswer
 from bot.orchestrator.inputs.situation import Situation

@@ -3,22 +3,19 @@
 from collections.abc import Iterator
 from copy import replace
 
-from bot.basics.vocabulary import OPERATOR_LOGIN, IssueId, Permission
+from bot.basics.vocabulary import OPERATOR, OPERATOR_LOGIN, IssueId, Permission
 from bot.features.plans.drafts import handlers
+from bot.features.plans.drafts.approved import DraftApproved
+from bot.features.plans.drafts.details import Cited, DraftEditedByPerson, ProposalEditOverwritten, ProposalSeen
 from bot.features.plans.drafts.facts import (
     AutoUpdateStopped,
-    Cited,
     CrewAnswered,
-    DraftApproved,
     DraftAsked,
-    DraftEditedByPerson,
     DraftEnded,
     DraftEndReason,
     DraftTextRecorded,
     MastersNoted,
     NotesQuoted,
-    ProposalEditOverwritten,
-    ProposalSeen,
     SectionDeclined,
 )
 from bot.features.plans.drafts.inbounds import (
@@ -54,7 +51,6 @@ from bot.features.plans.drafts.table import (
     list_open_drafts,
 )
 from bot.features.plans.drafts.writers.earlier_answer import AnsweredBefore
-from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.reply_limit import decide_reply
 from bot.orchestrator.inputs.situation import Situation

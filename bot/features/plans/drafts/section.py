@@ -7,7 +7,7 @@ section does not fit into the body, one notice in the thread says so.
 from copy import replace
 
 from bot.basics.record import Record
-from bot.features.plans.drafts.facts import SectionEnd, SectionEnded
+from bot.features.plans.drafts.details import SectionEnd, SectionEnded
 from bot.github.writes.classify import CallSuccess, postpone_or_give_up
 from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS, fetch_issue_body, write_issue_body
 from bot.github.writes.reply import post_reply, settle_reply

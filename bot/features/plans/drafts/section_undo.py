@@ -7,7 +7,8 @@ from collections.abc import Iterator
 from functools import partial
 
 from bot.basics.vocabulary import IssueId
-from bot.features.plans.drafts.facts import SECTION_ASPECTS, SectionDeclined, SectionEnd, SectionEnded
+from bot.features.plans.drafts.details import SECTION_ASPECTS, SectionEnd, SectionEnded
+from bot.features.plans.drafts.facts import SectionDeclined
 from bot.features.plans.drafts.handlers import APPROVAL_PERMISSION
 from bot.features.plans.drafts.messages import SectionRemoved
 from bot.features.plans.drafts.new_links import list_links_of_last_approval
@@ -17,7 +18,8 @@ from bot.orchestrator.inputs.command_answer import CommandAnswer, Speaker
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.undoable_acts import UndoableAct, UndoHandler
 from bot.record.draft import DraftPurpose
-from bot.record.link import Link, LinkDeclinedByCommand
+from bot.record.link import Link
+from bot.record.link_facts import LinkDeclinedByCommand
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
 

@@ -16,7 +16,8 @@ from bot.features.plans.drafts.table import (
 from bot.features.plans.drafts.texts import TEXTS
 from bot.features.plans.drafts.writers.comparison import load_comparison
 from bot.features.plans.drafts.writers.reports import explain_empty_report
-from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.replies import render_message
 from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.views import get_issue_ref
@@ -26,6 +27,7 @@ from bot.work.batches import MAX_NAMED_OPEN_ISSUES, list_unfinished_issues
 MAX_NAMED_CHANGES = 5
 
 
+@render_message.register
 def _render_draft_settled(message: DraftSettled, audience: Audience) -> str:
     texts = TEXTS[audience.language]
     if message.ending is None:
@@ -105,6 +107,3 @@ def _render_visible_names(items: Sequence[IssueId], audience: Audience) -> list[
     ]
     rest = names[MAX_NAMED_CHANGES:]
     return [*names[:MAX_NAMED_CHANGES], texts.other_work(count=len(rest))] if len(rest) > 1 else names
-
-
-SETTLED_RENDERER = MessageRenderer(DraftSettled, _render_draft_settled)

@@ -8,7 +8,7 @@ from hashlib import sha256
 
 from bot.basics.vocabulary import IssueId, TextId
 from bot.crews import strict_json
-from bot.features.plans.drafts.facts import Cited
+from bot.features.plans.drafts.details import Cited
 from bot.features.plans.drafts.plan_reading import read_plan_passages
 from bot.features.plans.drafts.table import Draft
 from bot.orchestrator.inputs.name_lookup import get_thread_grammar

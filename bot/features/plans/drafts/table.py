@@ -7,7 +7,7 @@ from enum import StrEnum
 from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId, DraftId, Index, Instant, IssueId, RepoId, TextId
 from bot.crews.split.due_steps import SplitRole
-from bot.features.plans.drafts.facts import (
+from bot.features.plans.drafts.details import (
     SECTION_ASPECTS,
     Cited,
     ProposalNoted,

@@ -32,8 +32,9 @@ from bot.features.plans.drafts.table import (
     compute_draft_progress,
     is_section_edited_by_person,
 )
-from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.mention import render_mention
+from bot.orchestrator.say.replies import render_message
 from bot.record.draft import MAX_CHOSEN_REPOSITORIES, CrewFault, DraftPurpose
 from bot.text.section import set_section
 from bot.text.templates import Markdown, MessageTemplates
@@ -45,11 +46,13 @@ DRAFT_SECTION = "draft"
 """The name of the section of a proposal's comment that contains the draft."""
 
 
+@render_message.register
 def _render_drafting_confirmed(message: DraftingConfirmed, audience: Audience) -> str:
     name = audience.render_item_link(message.item)
     return TEXTS[audience.language].drafting(draft=message.draft, name=name, auto=message.auto)
 
 
+@render_message.register
 def _render_proposal(message: DraftProposed, audience: Audience) -> str:
     """Render a proposal: the draft between markers, so that an edit of it can be read back, and how to approve it."""
     draft_id = message.draft
@@ -129,6 +132,7 @@ def can_be_approved(purpose: DraftPurpose, proposal: str) -> bool:
     return purpose is not DraftPurpose.SPLIT or has_checkboxes(proposal)
 
 
+@render_message.register
 def _render_draft_list(message: DraftsShown, audience: Audience) -> str:
     """Render the open drafts and the automatically updated sections of this thread, or of all items on the terminal."""
     state = audience.state
@@ -186,18 +190,21 @@ def describe_activity(draft: Draft, language: Language) -> Markdown:
     return TEXTS[language].activity(stage=progress.stage.value, calls=progress.calls, proposals=progress.proposals)
 
 
+@render_message.register
 def _render_auto_update_confirmed(message: AutoUpdateConfirmed, audience: Audience) -> str:
     return TEXTS[audience.language].auto_update_started(name=audience.render_item_link(message.item))
 
 
-def _render_auto_update_ended(ended: AutoUpdateEnded, audience: Audience) -> str:
+@render_message.register
+def _render_auto_update_ended(message: AutoUpdateEnded, audience: Audience) -> str:
     texts = TEXTS[audience.language]
-    if not ended.news:
+    if not message.news:
         return texts.no_auto_update()
-    name = audience.render_item_link(ended.item)
-    return texts.auto_update_ended(name=name, lost=ended.lost or "", edited=ended.edited)
+    name = audience.render_item_link(message.item)
+    return texts.auto_update_ended(name=name, lost=message.lost or "", edited=message.edited)
 
 
+@render_message.register
 def _render_no_bibliography(message: NoBibliography, audience: Audience) -> str:
     return bibliography.TEXTS[audience.language].outcome(outcome=message.outcome.value, draft="")
 
@@ -220,6 +227,7 @@ def explain_crew_fault(
     return texts.with_flaws(why=why, flaws=[texts.flaw_name(flaw=flaw) for flaw in flaws]) if flaws else why
 
 
+@render_message.register
 def _render_draft_failed(message: DraftFailed, audience: Audience) -> str:
     texts = TEXTS[audience.language]
     if message.choice_problem:
@@ -287,30 +295,28 @@ def explain_drafts(item: IssueId, audience: Audience) -> Iterator[str]:
             yield texts.draft_origin(draft=draft_id, login=draft.by.login, right=right, progress=progress)
 
 
-MESSAGE_RENDERERS = (
-    MessageRenderer(DraftingConfirmed, _render_drafting_confirmed),
-    MessageRenderer(DraftProposed, _render_proposal),
-    MessageRenderer(DraftFailed, _render_draft_failed),
-    MessageRenderer(
-        NoSessionNotes, lambda message, audience: TEXTS[audience.language].no_findings(count=message.unheard)
-    ),
-    MessageRenderer(
-        AutoUpdateRefused,
-        lambda message, audience: TEXTS[audience.language].never_updated(purpose=message.purpose.value),
-    ),
-    MessageRenderer(
-        AgentNeedsTerminal,
-        lambda message, audience: TEXTS[audience.language].agent_needs_terminal(purpose=message.purpose.value),
-    ),
-    MessageRenderer(TogetherNeedsSplit, lambda _, audience: TEXTS[audience.language].together_needs_split()),
-    MessageRenderer(NoBibliography, _render_no_bibliography),
-    MessageRenderer(DraftsShown, _render_draft_list),
-    MessageRenderer(AutoUpdateConfirmed, _render_auto_update_confirmed),
-    MessageRenderer(AutoUpdateEnded, _render_auto_update_ended),
-    MessageRenderer(
-        SectionRemoved,
-        lambda message, audience: TEXTS[audience.language].section_removed(
-            name=audience.render_item_link(message.item), purpose=message.purpose.value, link_count=message.link_count
-        ),
-    ),
-)
+@render_message.register
+def _render_no_session_notes(message: NoSessionNotes, audience: Audience) -> str:
+    return TEXTS[audience.language].no_findings(count=message.unheard)
+
+
+@render_message.register
+def _render_auto_update_refused(message: AutoUpdateRefused, audience: Audience) -> str:
+    return TEXTS[audience.language].never_updated(purpose=message.purpose.value)
+
+
+@render_message.register
+def _render_agent_needs_terminal(message: AgentNeedsTerminal, audience: Audience) -> str:
+    return TEXTS[audience.language].agent_needs_terminal(purpose=message.purpose.value)
+
+
+@render_message.register
+def _render_together_needs_split(message: TogetherNeedsSplit, audience: Audience) -> str:
+    return TEXTS[audience.language].together_needs_split()
+
+
+@render_message.register
+def _render_section_removed(message: SectionRemoved, audience: Audience) -> str:
+    return TEXTS[audience.language].section_removed(
+        name=audience.render_item_link(message.item), purpose=message.purpose.value, link_count=message.link_count
+    )

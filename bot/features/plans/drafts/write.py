@@ -6,7 +6,7 @@ The whole section is removed when one of the repositories that it names may not 
 from copy import replace
 
 from bot.features.plans.drafts.body_edits import find_earliest_body_write_time
-from bot.features.plans.drafts.facts import SECTION_ASPECTS, SectionEnd, SectionEnded
+from bot.features.plans.drafts.details import SECTION_ASPECTS, SectionEnd, SectionEnded
 from bot.features.plans.drafts.purposes import get_purpose_definition
 from bot.features.plans.drafts.section import SectionWriteInput, settle_section, write_section
 from bot.features.plans.drafts.table import SECTION_TABLES, ApprovedSection
@@ -14,9 +14,9 @@ from bot.features.plans.drafts.texts import TEXTS
 from bot.github.writes.task import WriteTask
 from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.log_text import LogFormatter
 from bot.record.action import RefreshItemAspect
 from bot.record.draft import DraftPurpose
+from bot.record.log_text import LogFormatter
 from bot.record.payload import Done
 from bot.state.maintained_aspects import MaintainedAspect
 from bot.state.model import State

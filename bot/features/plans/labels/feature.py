@@ -9,7 +9,7 @@ from bot.features.plans.labels.blocked_label import (
     render_label_preview,
     request_sweep_if_outdated,
 )
-from bot.features.plans.labels.undo import FOLDS, LOG_DESCRIPTIONS, MESSAGE_RENDERERS, REVERSAL
+from bot.features.plans.labels.undo import REVERSAL
 from bot.github.writes.label import is_own_label_present, settle_label, write_label
 from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.feature import Feature
@@ -18,9 +18,6 @@ from bot.record.action import BLOCKED_LABEL, RefreshItemAspect
 from bot.state.maintained_aspects import MaintainedAspect
 
 LABELS = Feature(
-    folds=(*FOLDS, owner.FOLD),
-    message_renderers=MESSAGE_RENDERERS,
-    log_descriptions=(*LOG_DESCRIPTIONS, owner.LOG_DESCRIPTION),
     undo_handlers=(REVERSAL,),
     write_kinds=(
         WriteKind(

@@ -6,13 +6,12 @@ ecos does not remove a label that somebody else added again.
 from bot.basics.vocabulary import Duration, Index, Instant, IssueId
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription
 from bot.record.action import BLOCKED_LABEL
 from bot.record.fact import Fact
 from bot.record.inbound import Inbound, ItemWritten
 from bot.record.kind import kind
+from bot.record.log_text import LogFormatter
 from bot.state import graph
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.text.skills import hash_exact_label_name
 
@@ -25,6 +24,14 @@ class LabelTakenOver(Fact):
     """Somebody else added the label that ecos had added to ``item``, after it was removed."""
 
     item: IssueId
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if (self.item, BLOCKED_LABEL) in branch.written_aspects:
+            branch.written_aspects = branch.written_aspects.delete((self.item, BLOCKED_LABEL))
+        graph.bump_item_version(branch, self.item, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"somebody else added the label of {log.format_item(self.item)} again: ecos leaves it"
 
 
 def decide_label_takeover(inbound: Inbound, situation: Situation) -> Decision:
@@ -44,16 +51,3 @@ def decide_label_takeover(inbound: Inbound, situation: Situation) -> Decision:
     ):
         return EMPTY_DECISION
     return Decision((LabelTakenOver(item.id),))
-
-
-def _forget_own_label(branch: State, fact: LabelTakenOver, index: Index, now: Instant) -> None:
-    if (fact.item, BLOCKED_LABEL) in branch.written_aspects:
-        branch.written_aspects = branch.written_aspects.delete((fact.item, BLOCKED_LABEL))
-    graph.bump_item_version(branch, fact.item, index)
-
-
-FOLD = FactFold(LabelTakenOver, _forget_own_label)
-LOG_DESCRIPTION = LogDescription(
-    LabelTakenOver,
-    lambda fact, log: f"somebody else added the label of {log.format_item(fact.item)} again: ecos leaves it",
-)

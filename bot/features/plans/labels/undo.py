@@ -5,16 +5,15 @@ from collections.abc import Iterator
 from bot.basics.vocabulary import Index, Instant, IssueId, Relation
 from bot.orchestrator.inputs.command_answer import CommandAnswer, Speaker
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.log_text import LogDescription, format_provenance
+from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.undoable_acts import UndoableAct, UndoHandler
 from bot.record.action import BLOCKED_LABEL
 from bot.record.fact import Fact
 from bot.record.kind import kind
 from bot.record.link import Link, Provenance
+from bot.record.log_text import LogFormatter, format_provenance
 from bot.record.message import Message
 from bot.state import graph
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
 from bot.text.templates import MessageTemplates
@@ -30,6 +29,14 @@ class LabelDeclined(Fact):
     item: IssueId
     provenance: Provenance
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        for link in branch.links_of.get(self.item, ()):
+            if link.source == self.item and link.relation is Relation.DEPENDS_ON:
+                graph.record_label_undone(branch, link, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{format_provenance(self.provenance)} had ecos remove its label from {log.format_item(self.item)}"
+
 
 @kind("label-removed")
 class LabelRemoved(Message):
@@ -37,6 +44,10 @@ class LabelRemoved(Message):
 
     item: IssueId
     label: str
+
+    def render(self, audience: Audience) -> str:
+        name = audience.render_item_link(self.item)
+        return TEXTS[audience.language].removed(label=self.label, name=name)
 
 
 def _list_labelling_links(item: IssueId, state: State) -> list[Link]:
@@ -69,25 +80,4 @@ def _undo_label(act: UndoableAct, speaker: Speaker, situation: Situation) -> Com
     return CommandAnswer(LabelRemoved(act.item, label), (LabelDeclined(act.item, speaker.provenance),))
 
 
-def _fold_label_declined(branch: State, fact: LabelDeclined, index: Index, now: Instant) -> None:
-    for link in branch.links_of.get(fact.item, ()):
-        if link.source == fact.item and link.relation is Relation.DEPENDS_ON:
-            graph.record_label_undone(branch, link, index)
-
-
-def _render_label_removed(message: LabelRemoved, audience: Audience) -> str:
-    name = audience.render_item_link(message.item)
-    return TEXTS[audience.language].removed(label=message.label, name=name)
-
-
 REVERSAL = UndoHandler(_list_undoable_labels, _undo_label)
-FOLDS = (FactFold(LabelDeclined, _fold_label_declined),)
-MESSAGE_RENDERERS = (MessageRenderer(LabelRemoved, _render_label_removed),)
-LOG_DESCRIPTIONS = (
-    LogDescription(
-        LabelDeclined,
-        lambda fact, log: (
-            f"{format_provenance(fact.provenance)} had ecos remove its label from {log.format_item(fact.item)}"
-        ),
-    ),
-)

@@ -5,11 +5,11 @@ from collections.abc import Iterable, Iterator
 from bot.basics.record import Record
 from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.features.plans.suggestions.facts import SuggestionsChanged
-from bot.orchestrator.say.log_text import LogDescription
 from bot.record.kind import Fact, kind
-from bot.record.link import Link, LinkDeclinedByCommand, Provenance
+from bot.record.link import Link, Provenance
+from bot.record.link_facts import LinkDeclinedByCommand
+from bot.record.log_text import LogFormatter
 from bot.state.feature_tables.suggestions import Suggestion
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 
@@ -40,6 +40,15 @@ class SuggestionsConfirmed(Fact):
     confirmations: tuple[Confirmation, ...]
     at: Instant
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        last = LAST_CONFIRMATIONS.of(branch).get(self.item)
+        earlier = last.confirmations if last and last.at == self.at else ()  # Each item of a list has its own fact.
+        confirmations = tuple(dict.fromkeys((*earlier, *self.confirmations)))
+        LAST_CONFIRMATIONS.put(branch, self.item, LastConfirmations(confirmations, self.at), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"suggestions were confirmed in {log.format_item(self.item)}"
+
 
 def list_last_confirmations(item: IssueId, state: State) -> Iterator[Confirmation]:
     """Yield what the last ``/ecos confirm`` at ``item`` has confirmed, as far as it is still the source of the link."""
@@ -57,16 +66,3 @@ def build_withdrawal_facts(confirmations: Iterable[Confirmation], by: Provenance
     for confirmation in confirmations:
         yield LinkDeclinedByCommand(confirmation.link, by, undoes_draft=True)
         yield SuggestionsChanged(confirmation.plan, found=(confirmation.suggestion,))
-
-
-def _store_confirmations(branch: State, fact: SuggestionsConfirmed, index: Index, now: Instant) -> None:
-    last = LAST_CONFIRMATIONS.of(branch).get(fact.item)
-    earlier = last.confirmations if last and last.at == fact.at else ()  # Each item of a list has its own fact.
-    confirmations = tuple(dict.fromkeys((*earlier, *fact.confirmations)))
-    LAST_CONFIRMATIONS.put(branch, fact.item, LastConfirmations(confirmations, fact.at), index)
-
-
-FOLD = FactFold(SuggestionsConfirmed, _store_confirmations)
-DESCRIPTION = LogDescription(
-    SuggestionsConfirmed, lambda fact, log: f"suggestions were confirmed in {log.format_item(fact.item)}"
-)

@@ -37,11 +37,12 @@ from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.orchestrator.say.guesses import find_guessed_links
-from bot.orchestrator.say.log_text import LogDescription, format_provenance
 from bot.record.fact import DELETED_TEXT_TIME, TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound, RepositorySnapshot
 from bot.record.kind import Fact, kind
-from bot.record.link import Link, LinkAddedByCommand, LinkMentionConfirmed, Origin, Provenance
+from bot.record.link import Link, Origin, Provenance
+from bot.record.link_facts import LinkAddedByCommand, LinkMentionConfirmed
+from bot.record.log_text import LogFormatter, format_provenance
 from bot.record.message import LateCommandSkipped, MistakeKind, MistakeNoted
 from bot.record.observed import Change, LateCommandSkipReason
 from bot.record.text import Span
@@ -63,6 +64,9 @@ class LinkCalled(FeatureInbound):
     item: IssueId
     link: Link
     provenance: Provenance
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{format_provenance(self.provenance)} called link: {log.format_link(self.link)}"
 
 
 def decide_link_call(inbound: Inbound, situation: Situation) -> Decision:
@@ -350,9 +354,6 @@ def _note_mistake(
 
 NEEDS = DecisionNeeds(
     lambda call, _: map(make_item_key, (call.link.source, call.link.target)) if isinstance(call, LinkCalled) else ()
-)
-LINK_CALL_DESCRIPTION = LogDescription(
-    LinkCalled, lambda call, log: f"{format_provenance(call.provenance)} called link: {log.format_link(call.link)}"
 )
 COMMAND_HANDLERS = (
     CommandHandler(

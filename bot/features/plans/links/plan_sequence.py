@@ -10,14 +10,13 @@ from bot.features.plans.links.commands import Unlink
 from bot.features.plans.links.texts import TEXTS
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import Speaker
-from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.log_text import LogDescription, format_provenance
+from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import render_link_command
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, Provenance
+from bot.record.log_text import LogFormatter, format_provenance
 from bot.record.message import Message
 from bot.state.feature_tables.plans import OVERRULED_PREDECESSORS
-from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.work.status import build_work_for_readers
@@ -31,12 +30,26 @@ class SequenceOverruled(Fact):
     link: Link
     provenance: Provenance
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        before = OVERRULED_PREDECESSORS.of(branch).get(self.link.source, ())
+        OVERRULED_PREDECESSORS.put(branch, self.link.source, tuple(sorted({*before, self.link.target})), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{format_provenance(self.provenance)} overruled the order by which {log.format_link(self.link)}"
+
 
 @kind("overruling-confirmed")
 class OverrulingConfirmed(Message):
     """The reply that confirms that a plan's order no longer makes the source of ``link`` wait."""
 
     link: Link
+
+    def render(self, audience: Audience) -> str:
+        return TEXTS[audience.language].order_overruled(
+            later=audience.render_item_link(self.link.source),
+            earlier=audience.render_item_link(self.link.target),
+            again=render_link_command(self.link, audience),
+        )
 
 
 def is_implied_only_by_sequence(link: Link, speaker: Speaker, state: State) -> bool:
@@ -59,24 +72,3 @@ def list_sequence_keys(command: Unlink, here: IssueId | None, state: State) -> I
         waiting_item
     ):
         yield from map(make_item_key, find_items_to_read_for_status(waiting_item, state))
-
-
-def _fold_overruling(branch: State, fact: SequenceOverruled, index: Index, now: Instant) -> None:
-    before = OVERRULED_PREDECESSORS.of(branch).get(fact.link.source, ())
-    OVERRULED_PREDECESSORS.put(branch, fact.link.source, tuple(sorted({*before, fact.link.target})), index)
-
-
-def _render_confirmation(message: OverrulingConfirmed, audience: Audience) -> str:
-    return TEXTS[audience.language].order_overruled(
-        later=audience.render_item_link(message.link.source),
-        earlier=audience.render_item_link(message.link.target),
-        again=render_link_command(message.link, audience),
-    )
-
-
-FOLD = FactFold(SequenceOverruled, _fold_overruling)
-RENDERER = MessageRenderer(OverrulingConfirmed, _render_confirmation)
-DESCRIPTION = LogDescription(
-    SequenceOverruled,
-    lambda fact, log: f"{format_provenance(fact.provenance)} overruled the order by which {log.format_link(fact.link)}",
-)

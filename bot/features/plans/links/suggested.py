@@ -15,7 +15,8 @@ from bot.orchestrator.inputs.command_answer import CommandAnswer, Speaker, get_s
 from bot.orchestrator.inputs.quoted_input import TERMINAL_LINE_ID
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.inbound import RepositorySnapshot
-from bot.record.link import Link, LinkAddedByCommand, Origin
+from bot.record.link import Link, Origin
+from bot.record.link_facts import LinkAddedByCommand
 from bot.state.feature_tables.plans import PassagesAnswered, PassageWork
 from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS, Suggestion
 from bot.state.keys import make_item_key

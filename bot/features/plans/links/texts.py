@@ -4,7 +4,7 @@ from collections.abc import Callable
 from typing import ClassVar
 
 from bot.basics.vocabulary import IssueId, Language, Relation
-from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import (
     render_link_command,
     render_link_sentence,
@@ -32,6 +32,18 @@ class LinkConfirmed(Message):
     news: bool = True
     """False if the two items were linked already."""
 
+    def render(self, audience: Audience) -> str:
+        link = self.link
+        say = TEXTS[audience.language]
+        ends = render_link_sentence(link, audience)
+        cycle = render_cycle_notice(
+            link, audience.state, audience.can_see_item, audience.render_item_link, audience.language
+        )
+        if not self.news:
+            return say.already_linked(ends=ends, circle=cycle)
+        undo = render_unlink_command(link, audience) if audience.where is None else ""  # a thread has `/ecos undo`
+        return say.linked(ends=ends, undo=undo, circle=cycle)
+
 
 @kind("unlink-confirmed")
 class UnlinkConfirmed(Message):
@@ -46,6 +58,9 @@ class UnlinkConfirmed(Message):
     stated_elsewhere: tuple[Link, ...] = ()
     """The links that ``/ecos undo`` left in place, since another thread states them too."""
 
+    def render(self, audience: Audience) -> str:
+        return _render_unlink_confirmed(self, audience)
+
 
 @kind("link-stated-elsewhere")
 class LinkStatedElsewhere(Message):
@@ -54,6 +69,9 @@ class LinkStatedElsewhere(Message):
     failed: ClassVar[bool] = True
 
     link: Link
+
+    def render(self, audience: Audience) -> str:
+        return _render_link_stated_elsewhere(self.link, audience)
 
 
 @kind("link-again")
@@ -64,6 +82,9 @@ class LinkAgain(Message):
 
     links: tuple[Link, ...]
 
+    def render(self, audience: Audience) -> str:
+        return TEXTS[audience.language].link_again(rows=[render_link_command(link, audience) for link in self.links])
+
 
 @kind("parent-refused")
 class ParentRefused(Message):
@@ -73,12 +94,19 @@ class ParentRefused(Message):
 
     link: Link
 
+    def render(self, audience: Audience) -> str:
+        instead = Link(self.link.target, Relation.IMPLEMENTS, self.link.source)
+        return TEXTS[audience.language].parent_refused(command=render_link_command(instead, audience))
+
 
 @kind("mentions-confirmed")
 class MentionsConfirmed(Message):
     """The reply to ``/ecos confirm``, which lists the links that are now confirmed."""
 
     links: tuple[Link, ...]
+
+    def render(self, audience: Audience) -> str:
+        return TEXTS[audience.language].confirmed(ends=_render_link_list(self.links, audience))
 
 
 @kind("suggestions-linked")
@@ -91,6 +119,14 @@ class SuggestionsLinked(Message):
     waiting: int = 0
     """The number of suggestions that were not listed when the command was written."""
 
+    def render(self, audience: Audience) -> str:
+        say = TEXTS[audience.language]
+        sentences = [render_link_sentence(link, audience) for link in self.links]
+        parts = [say.suggestions_linked(rows=sentences)] if sentences else []
+        parts += (say.suggestion_refused(ends=_render_suggested_link(link, audience)) for link in self.refused)
+        parts.append(say.still_waiting(count=self.waiting))
+        return "\n\n".join(filter(None, parts))
+
 
 @kind("suggestions-rejected")
 class SuggestionsRejected(Message):
@@ -99,6 +135,13 @@ class SuggestionsRejected(Message):
     links: tuple[Link, ...]
     removed: tuple[Link, ...] = ()
     """The links between the same items that the command has removed too."""
+
+    def render(self, audience: Audience) -> str:
+        say = TEXTS[audience.language]
+        lines: list[str] = [say.suggestion_rejected(ends=_render_suggested_link(link, audience)) for link in self.links]
+        if self.removed:
+            lines.append(_render_unlink_confirmed(UnlinkConfirmed(self.removed), audience))
+        return "\n".join(lines)
 
 
 @kind("no-suggestion-listed")
@@ -111,27 +154,9 @@ class NoSuggestionListed(Message):
     waiting: int = 0
     """The number of suggestions that were not listed when the command was written."""
 
-
-def _render_suggestions_linked(message: SuggestionsLinked, audience: Audience) -> str:
-    say = TEXTS[audience.language]
-    sentences = [render_link_sentence(link, audience) for link in message.links]
-    parts = [say.suggestions_linked(rows=sentences)] if sentences else []
-    parts += (say.suggestion_refused(ends=_render_suggested_link(link, audience)) for link in message.refused)
-    parts.append(say.still_waiting(count=message.waiting))
-    return "\n\n".join(filter(None, parts))
-
-
-def _render_suggestions_rejected(message: SuggestionsRejected, audience: Audience) -> str:
-    say = TEXTS[audience.language]
-    lines: list[str] = [say.suggestion_rejected(ends=_render_suggested_link(link, audience)) for link in message.links]
-    if message.removed:
-        lines.append(_render_unlink_confirmed(UnlinkConfirmed(message.removed), audience))
-    return "\n".join(lines)
-
-
-def _render_no_suggestion_listed(message: NoSuggestionListed, audience: Audience) -> str:
-    say = TEXTS[audience.language]
-    return say.no_suggestion(name=audience.render_item_link(message.item), waiting=message.waiting)
+    def render(self, audience: Audience) -> str:
+        say = TEXTS[audience.language]
+        return say.no_suggestion(name=audience.render_item_link(self.item), waiting=self.waiting)
 
 
 def _render_suggested_link(link: Link, audience: Audience) -> Markdown:
@@ -139,19 +164,6 @@ def _render_suggested_link(link: Link, audience: Audience) -> Markdown:
     return TEXTS[audience.language].suggested_link(
         item=audience.render_item_without_backlink(link.source), whole=audience.render_item_link(link.target)
     )
-
-
-def _render_link_confirmed(message: LinkConfirmed, audience: Audience) -> str:
-    link = message.link
-    say = TEXTS[audience.language]
-    ends = render_link_sentence(link, audience)
-    cycle = render_cycle_notice(
-        link, audience.state, audience.can_see_item, audience.render_item_link, audience.language
-    )
-    if not message.news:
-        return say.already_linked(ends=ends, circle=cycle)
-    undo = render_unlink_command(link, audience) if audience.where is None else ""  # a thread has `/ecos undo`
-    return say.linked(ends=ends, undo=undo, circle=cycle)
 
 
 def render_cycle_notice(
@@ -223,31 +235,3 @@ def _build_native_link_arguments(link: Link, audience: Audience) -> dict[str, Ma
 
 def _render_link_list(links: tuple[Link, ...], audience: Audience) -> Markdown:
     return Markdown("; ").join(render_link_sentence(link, audience) for link in links)
-
-
-def _render_refused_parent(message: ParentRefused, audience: Audience) -> str:
-    instead = Link(message.link.target, Relation.IMPLEMENTS, message.link.source)
-    return TEXTS[audience.language].parent_refused(command=render_link_command(instead, audience))
-
-
-MESSAGE_RENDERERS = (
-    MessageRenderer(SuggestionsLinked, _render_suggestions_linked),
-    MessageRenderer(SuggestionsRejected, _render_suggestions_rejected),
-    MessageRenderer(NoSuggestionListed, _render_no_suggestion_listed),
-    MessageRenderer(ParentRefused, _render_refused_parent),
-    MessageRenderer(LinkConfirmed, _render_link_confirmed),
-    MessageRenderer(UnlinkConfirmed, _render_unlink_confirmed),
-    MessageRenderer(
-        LinkStatedElsewhere, lambda message, audience: _render_link_stated_elsewhere(message.link, audience)
-    ),
-    MessageRenderer(
-        LinkAgain,
-        lambda message, audience: TEXTS[audience.language].link_again(
-            rows=[render_link_command(link, audience) for link in message.links]
-        ),
-    ),
-    MessageRenderer(
-        MentionsConfirmed,
-        lambda message, audience: TEXTS[audience.language].confirmed(ends=_render_link_list(message.links, audience)),
-    ),
-)

@@ -14,11 +14,11 @@ from bot.features.plans.links.texts import LinkAgain, LinkStatedElsewhere, Unlin
 from bot.orchestrator.inputs.command_answer import CommandAnswer, Speaker
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import get_other_end
-from bot.orchestrator.say.log_text import LogDescription, format_provenance
 from bot.orchestrator.say.undoable_acts import UndoableAct, UndoHandler, find_link_stated_time
 from bot.record.kind import Fact, kind
-from bot.record.link import Link, LinkDeclinedByCommand, Provenance
-from bot.state.fold.facts import FactFold
+from bot.record.link import Link, Provenance
+from bot.record.link_facts import LinkDeclinedByCommand
+from bot.record.log_text import LogFormatter, format_provenance
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.state.visibility import may_readers_know
@@ -43,6 +43,15 @@ class LinksRemoved(Fact):
     links: tuple[Link, ...]
     provenance: Provenance
     at: Instant
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        last = LAST_UNLINKS.of(branch).get(self.item)
+        earlier_links = last.links if last and last.at == self.at else ()  # Each item of a list has its own fact.
+        links = tuple(dict.fromkeys((*earlier_links, *self.links)))
+        LAST_UNLINKS.put(branch, self.item, LastUnlink(links, self.at), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{format_provenance(self.provenance)} wrote /ecos unlink in {log.format_item(self.item)}"
 
 
 def build_decline_facts(links: tuple[Link, ...], speaker: Speaker) -> tuple[LinkDeclinedByCommand, ...]:
@@ -152,13 +161,6 @@ def _explain_how_to_relink(act: UndoableAct, speaker: Speaker, situation: Situat
     return CommandAnswer(LinkAgain(tuple(unlink_act.link for unlink_act in acts if unlink_act.link is not None)))
 
 
-def _store_last_unlink(branch: State, fact: LinksRemoved, index: Index, now: Instant) -> None:
-    last = LAST_UNLINKS.of(branch).get(fact.item)
-    earlier_links = last.links if last and last.at == fact.at else ()  # Each item of a list has its own fact.
-    links = tuple(dict.fromkeys((*earlier_links, *fact.links)))
-    LAST_UNLINKS.put(branch, fact.item, LastUnlink(links, fact.at), index)
-
-
 REVERSALS = (
     UndoHandler(
         _list_undoable_links,
@@ -167,11 +169,4 @@ REVERSALS = (
         reads=_list_items_of_last_confirmations,
     ),
     UndoHandler(_list_unlink_acts, _explain_how_to_relink, offered=False),
-)
-FOLDS = (FactFold(LinksRemoved, _store_last_unlink),)
-LOG_DESCRIPTIONS = (
-    LogDescription(
-        LinksRemoved,
-        lambda fact, log: f"{format_provenance(fact.provenance)} wrote /ecos unlink in {log.format_item(fact.item)}",
-    ),
 )

@@ -1,17 +1,29 @@
 """The facts about GitHub's own relations, and the action that makes or removes one."""
 
 from bot.basics.vocabulary import Index, Instant, IssueId
+from bot.github.writes.classify import MAX_REASON_LENGTH
 from bot.record.action import DesiredStateAction
 from bot.record.detail import WriteOutcomeDetail
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, MirrorEnd, Provenance
+from bot.record.log_text import LogFormatter, format_provenance
 from bot.record.payload import Done
 from bot.state import graph
-from bot.state.fold.facts import FactFold
 from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
 from bot.state.native_relations import Native
 from bot.state.pending import PendingAction
+from bot.text.escape import quote_as_code
+
+_RESULT_DESCRIPTIONS = {
+    MirrorEnd.MADE: "it shows on GitHub, made by ecos",
+    MirrorEnd.THEIRS: "somebody had made it on GitHub already",
+    MirrorEnd.GONE: "it does not show on GitHub",
+    MirrorEnd.OTHER_PARENT: "not mirrored: the issue already has another parent",
+    MirrorEnd.REFUSED: "not mirrored: GitHub refused it",
+    MirrorEnd.FULL: "not mirrored: GitHub allows at most 100 sub-issues, and 50 dependencies each way",
+    MirrorEnd.CIRCLE: "not mirrored: it would close a cycle",
+}
 
 
 @kind("native-observed")
@@ -23,6 +35,12 @@ class NativeObserved(Fact):
     at: Instant
     """GitHub's time of the change."""
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        graph.record_native_relation(branch, self.link, Native(self.provenance, self.at), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{format_provenance(self.provenance)} made it so on GitHub: {log.format_link(self.link)}"
+
 
 @kind("native-removed")
 class NativeRemoved(Fact):
@@ -32,6 +50,12 @@ class NativeRemoved(Fact):
     provenance: Provenance
     at: Instant
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        graph.record_native_relation_removed(branch, self.link, self.at, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{format_provenance(self.provenance)} took it away on GitHub: {log.format_link(self.link)}"
+
 
 @kind("mirror-declined")
 class MirrorDeclined(Fact):
@@ -39,6 +63,12 @@ class MirrorDeclined(Fact):
 
     link: Link
     provenance: Provenance
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        graph.record_mirror_undone(branch, self.link, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{format_provenance(self.provenance)} had ecos remove it on GitHub: {log.format_link(self.link)}"
 
 
 @kind("mirror")
@@ -69,20 +99,9 @@ class MirrorEnded(WriteOutcomeDetail):
     refusal: str = ""
     """GitHub's status and message, if it refused."""
 
-
-def _fold_relation_added(branch: State, fact: NativeObserved, index: Index, now: Instant) -> None:
-    graph.record_native_relation(branch, fact.link, Native(fact.provenance, fact.at), index)
-
-
-def _fold_relation_removed(branch: State, fact: NativeRemoved, index: Index, now: Instant) -> None:
-    graph.record_native_relation_removed(branch, fact.link, fact.at, index)
-
-
-FOLDS = (
-    FactFold(NativeObserved, _fold_relation_added),
-    FactFold(NativeRemoved, _fold_relation_removed),
-    FactFold(MirrorDeclined, lambda branch, fact, index, now: graph.record_mirror_undone(branch, fact.link, index)),
-)
+    def describe(self, log: LogFormatter) -> str:
+        quote = f": {quote_as_code(self.refusal, MAX_REASON_LENGTH)}" if self.refusal else ""
+        return f"{_RESULT_DESCRIPTIONS[self.end]}{quote}"
 
 
 def _record_mirror_result(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:

@@ -2,17 +2,14 @@
 
 from bot.features.plans.native import upgrade
 from bot.features.plans.native.due_mirrors import list_mirror_actions
-from bot.features.plans.native.facts import FOLDS, RECEIPTS
+from bot.features.plans.native.facts import RECEIPTS
 from bot.features.plans.native.mirror import WRITES
 from bot.features.plans.native.relation_webhooks import record_relation_change
-from bot.features.plans.native.texts import LOG_DESCRIPTIONS, MESSAGE_RENDERERS, render_mirror_preview
+from bot.features.plans.native.texts import render_mirror_preview
 from bot.features.plans.native.undo import REVERSAL
 from bot.orchestrator.feature import Feature
 
 NATIVE = Feature(
-    folds=(*FOLDS, upgrade.FOLD),
-    message_renderers=MESSAGE_RENDERERS,
-    log_descriptions=(*LOG_DESCRIPTIONS, upgrade.DESCRIPTION),
     undo_handlers=(REVERSAL,),
     adoption_previews=(render_mirror_preview,),
     write_kinds=WRITES,

@@ -4,16 +4,16 @@ A part's dependency on its own plan is not copied. If the upgrade reads the plan
 longer a part of it, that dependency would be copied now, although nobody wrote anything.
 """
 
-from bot.basics.vocabulary import Relation
+from bot.basics.vocabulary import Index, Instant, Relation
 from bot.features.plans.native.mirror_rules import should_mirror
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription
 from bot.record.inbound import Inbound, TextRereadDue
 from bot.record.kind import Fact, kind
 from bot.record.link import Link
+from bot.record.log_text import LogFormatter
 from bot.state import graph
-from bot.state.fold.facts import FactFold
+from bot.state.model import State
 from bot.state.native_relations import NO_NATIVE_RELATION
 
 
@@ -22,6 +22,12 @@ class MirrorPostponed(Fact):
     """The fact that ``link`` is copied to GitHub only once a new text or a command states it."""
 
     link: Link
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        graph.record_mirror_undone(branch, self.link, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the upgrade does not copy to GitHub that {log.format_link(self.link)}"
 
 
 def postpone_mirrors(inbound: Inbound, situation: Situation) -> Decision:
@@ -39,9 +45,3 @@ def postpone_mirrors(inbound: Inbound, situation: Situation) -> Decision:
         if state.links[link].native == NO_NATIVE_RELATION and should_mirror(link, state)
     )
     return Decision(facts) if facts else EMPTY_DECISION
-
-
-FOLD = FactFold(MirrorPostponed, lambda branch, fact, index, now: graph.record_mirror_undone(branch, fact.link, index))
-DESCRIPTION = LogDescription(
-    MirrorPostponed, lambda fact, log: f"the upgrade does not copy to GitHub that {log.format_link(fact.link)}"
-)

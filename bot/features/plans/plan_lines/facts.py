@@ -6,7 +6,7 @@ from typing import ClassVar
 
 from bot.basics.record import Record, replace
 from bot.basics.vocabulary import DraftId, Index, Instant, IssueId, TextId
-from bot.features.plans.drafts.facts import BodyEdit, Cited
+from bot.features.plans.drafts.details import BodyEdit, Cited
 from bot.features.plans.drafts.stamps import compute_text_stamp
 from bot.features.plans.drafts.table import OPEN_DRAFTS, list_open_drafts
 from bot.record.detail import FeatureDetail
@@ -15,9 +15,9 @@ from bot.record.fact import Fact, PlanEntry
 from bot.record.inbound import Actor, FeatureInbound
 from bot.record.kind import kind
 from bot.record.link import Provenance
+from bot.record.log_text import LogFormatter, format_provenance
 from bot.record.message import Message
 from bot.record.payload import Done
-from bot.state.fold.facts import FactFold
 from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
 from bot.state.pending import PendingAction
@@ -69,6 +69,21 @@ class LinesDecided(Fact):
     draft: DraftId | None = None
     """The approved draft, if the edit comes from one."""
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        """Store the decided edit as the one to write, along with its draft."""
+        lines = get_line_edit_state(self.edit.item, branch)
+        lines = replace(lines, wanted=self.edit, draft=self.draft or lines.draft)
+        _store_if_item_exists(branch, self.edit.item, lines, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        if self.draft:
+            reason = f"draft {self.draft}"
+        elif self.edit.undoes:
+            reason = "an undo"
+        else:
+            reason = "--tick"
+        return f"lines of {log.format_item(self.edit.item)} are to be edited, because of {reason}"
+
 
 @kind("lines-read")
 class LinesRead(Fact):
@@ -76,6 +91,17 @@ class LinesRead(Fact):
 
     item: IssueId
     text: TextId
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        """Record that the state now shows the edit which ecos wrote last."""
+        lines = get_line_edit_state(self.item, branch)
+        if lines.written is not None and lines.written.text == self.text:
+            _store_if_item_exists(branch, self.item, replace(lines, unread=False), index)
+            if lines.written.boxes and self.item in branch.items:
+                _restamp_open_splits(branch, lines.written, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the edited lines of {log.format_item(self.item)} were read"
 
 
 @kind("ticking-set")
@@ -85,6 +111,15 @@ class TickingSet(Fact):
     item: IssueId
     by: Provenance | None = None
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        _store_if_item_exists(
+            branch, self.item, replace(get_line_edit_state(self.item, branch), ticking=self.by), index
+        )
+
+    def describe(self, log: LogFormatter) -> str:
+        status = f"ticked for {format_provenance(self.by)}" if self.by else "not ticked any more"
+        return f"boxes of {log.format_item(self.item)} are {status}"
+
 
 @kind("boxes-seen")
 class BoxesSeen(Fact):
@@ -92,6 +127,14 @@ class BoxesSeen(Fact):
 
     item: IssueId
     boxes: tuple[PlanCheckbox, ...]
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        _store_if_item_exists(
+            branch, self.item, _add_ticked_boxes(get_line_edit_state(self.item, branch), self.boxes), index
+        )
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"more boxes of {log.format_item(self.item)} have been ticked once"
 
 
 @kind("ticks-due")
@@ -102,6 +145,9 @@ class TicksDue(FeatureInbound):
     over: TextId
     text: TextId
     boxes: tuple[PlanCheckbox, ...]
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"work of unticked boxes in {log.format_item(self.item)} is done"
 
 
 @kind("diff-applied")
@@ -182,22 +228,6 @@ def _add_ticked_boxes(lines: Lines, boxes: Iterable[PlanCheckbox]) -> Lines:
     return replace(lines, ticked=tuple(sorted({*lines.ticked, *boxes})))
 
 
-def _fold_lines_decided(branch: State, fact: LinesDecided, index: Index, now: Instant) -> None:
-    """Store the decided edit as the one to write, along with its draft."""
-    lines = get_line_edit_state(fact.edit.item, branch)
-    lines = replace(lines, wanted=fact.edit, draft=fact.draft or lines.draft)
-    _store_if_item_exists(branch, fact.edit.item, lines, index)
-
-
-def _fold_lines_read(branch: State, fact: LinesRead, index: Index, now: Instant) -> None:
-    """Record that the state now shows the edit which ecos wrote last."""
-    lines = get_line_edit_state(fact.item, branch)
-    if lines.written is not None and lines.written.text == fact.text:
-        _store_if_item_exists(branch, fact.item, replace(lines, unread=False), index)
-        if lines.written.boxes and fact.item in branch.items:
-            _restamp_open_splits(branch, lines.written, index)
-
-
 def _restamp_open_splits(branch: State, edit: EditLines, index: Index) -> None:
     """Update the plan's stamp in its open drafts of a split, so that ecos's own ticks do not make them stale.
 
@@ -214,16 +244,6 @@ def _restamp_open_splits(branch: State, edit: EditLines, index: Index) -> None:
         OPEN_DRAFTS.put(branch, draft_id, replace(draft, stands=stands, cites=cites), index)
 
 
-def _fold_ticking_set(branch: State, fact: TickingSet, index: Index, now: Instant) -> None:
-    _store_if_item_exists(branch, fact.item, replace(get_line_edit_state(fact.item, branch), ticking=fact.by), index)
-
-
-def _fold_boxes_seen(branch: State, fact: BoxesSeen, index: Index, now: Instant) -> None:
-    _store_if_item_exists(
-        branch, fact.item, _add_ticked_boxes(get_line_edit_state(fact.item, branch), fact.boxes), index
-    )
-
-
 def _record_edit_receipt(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
     """Record that an edit of a plan's lines was written, and that its boxes have been ticked.
 
@@ -238,10 +258,4 @@ def _record_edit_receipt(branch: State, pending: PendingAction, done: Done, inde
         _store_if_item_exists(branch, edit.item, lines, index)
 
 
-FOLDS = (
-    FactFold(LinesDecided, _fold_lines_decided),
-    FactFold(LinesRead, _fold_lines_read),
-    FactFold(TickingSet, _fold_ticking_set),
-    FactFold(BoxesSeen, _fold_boxes_seen),
-)
 RECEIPT = ReceiptHandler(EditLines, _record_edit_receipt)

@@ -15,11 +15,8 @@ _PURPOSE = PurposeDefinition(
 )
 
 PLAN_LINES = Feature(
-    folds=facts.FOLDS,
     tables=(facts.LINE_EDIT_STATES,),
     receipt_handlers=(facts.RECEIPT,),
-    message_renderers=texts.MESSAGE_RENDERERS,
-    log_descriptions=texts.LOG_DESCRIPTIONS,
     item_explainers=(texts.explain_ticking,),
     undo_handlers=(rules.REVERSAL,),
     write_kinds=(write.WRITE,),

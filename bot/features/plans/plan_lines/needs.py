@@ -5,11 +5,11 @@ That is the right of the person who gave `--tick`, and the text that an approval
 
 from collections.abc import Iterator
 
+from bot.basics.vocabulary import OPERATOR
 from bot.features.plans.drafts.needs import list_drafts_being_approved
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.features.plans.plan_lines import diff
 from bot.features.plans.plan_lines.facts import DiffApplied, TicksDue, get_line_edit_state
-from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
 from bot.orchestrator.inputs.situation import TextRequest
 from bot.record.draft import DraftPurpose

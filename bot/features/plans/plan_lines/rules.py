@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 
 from bot.basics.record import replace
-from bot.basics.vocabulary import DraftId, IssueId, Permission, TextId
-from bot.features.plans.drafts.facts import DraftApproved
+from bot.basics.vocabulary import OPERATOR, DraftId, IssueId, Permission, TextId
+from bot.features.plans.drafts.approved import DraftApproved
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.features.plans.plan_lines.facts import (
     LINE_EDIT_STATES,
@@ -23,7 +23,7 @@ from bot.features.plans.plan_lines.facts import (
     map_boxes_by_entry_start,
 )
 from bot.orchestrator.inputs.changes import DecisionChanges
-from bot.orchestrator.inputs.command_answer import OPERATOR, CommandAnswer, Speaker
+from bot.orchestrator.inputs.command_answer import CommandAnswer, Speaker
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.incoming_text import get_ordering_item
 from bot.orchestrator.inputs.situation import Situation

@@ -4,23 +4,19 @@ from collections.abc import Iterator
 
 from bot.basics.vocabulary import IssueId
 from bot.features.plans.plan_lines.facts import (
-    BoxesSeen,
     DiffRefused,
-    LinesDecided,
-    LinesRead,
     LinesUndone,
     TickingChanged,
-    TickingSet,
-    TicksDue,
     get_line_edit_state,
 )
-from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.replies import render_message
 from bot.text.templates import MessageTemplates
 
 TEXTS = MessageTemplates(__file__)
 
 
+@render_message.register
 def _render_ticking_changed(message: TickingChanged, audience: Audience) -> str:
     texts = TEXTS[audience.language]
     name = audience.render_item_link(message.item)
@@ -33,35 +29,11 @@ def explain_ticking(item: IssueId, audience: Audience) -> Iterator[str]:
         yield TEXTS[audience.language].ticked_for(login=by.login)
 
 
-MESSAGE_RENDERERS = (
-    MessageRenderer(TickingChanged, _render_ticking_changed),
-    MessageRenderer(DiffRefused, lambda message, audience: TEXTS[audience.language].refused(draft=message.draft)),
-    MessageRenderer(
-        LinesUndone,
-        lambda message, audience: TEXTS[audience.language].undone(name=audience.render_item_link(message.item)),
-    ),
-)
+@render_message.register
+def _render_diff_refused(message: DiffRefused, audience: Audience) -> str:
+    return TEXTS[audience.language].refused(draft=message.draft)
 
 
-def _describe_lines_decided(fact: LinesDecided, log: LogFormatter) -> str:
-    if fact.draft:
-        reason = f"draft {fact.draft}"
-    elif fact.edit.undoes:
-        reason = "an undo"
-    else:
-        reason = "--tick"
-    return f"lines of {log.format_item(fact.edit.item)} are to be edited, because of {reason}"
-
-
-def _describe_ticking_set(fact: TickingSet, log: LogFormatter) -> str:
-    status = f"ticked for {format_provenance(fact.by)}" if fact.by else "not ticked any more"
-    return f"boxes of {log.format_item(fact.item)} are {status}"
-
-
-LOG_DESCRIPTIONS = (
-    LogDescription(LinesDecided, _describe_lines_decided),
-    LogDescription(TickingSet, _describe_ticking_set),
-    LogDescription(LinesRead, lambda fact, log: f"the edited lines of {log.format_item(fact.item)} were read"),
-    LogDescription(BoxesSeen, lambda fact, log: f"more boxes of {log.format_item(fact.item)} have been ticked once"),
-    LogDescription(TicksDue, lambda inbound, log: f"work of unticked boxes in {log.format_item(inbound.item)} is done"),
-)
+@render_message.register
+def _render_lines_undone(message: LinesUndone, audience: Audience) -> str:
+    return TEXTS[audience.language].undone(name=audience.render_item_link(message.item))

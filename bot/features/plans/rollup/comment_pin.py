@@ -20,6 +20,7 @@ from bot.github.writes.own_comments import FetchedComment, Found, build_comment_
 from bot.github.writes.task import WriteTask
 from bot.record.detail import WriteOutcomeDetail
 from bot.record.kind import kind
+from bot.record.log_text import LogFormatter
 
 
 class CommentPinEnd(StrEnum):
@@ -36,6 +37,9 @@ class CommentPinEnded(WriteOutcomeDetail):
     """The detail of a receipt that records the result of pinning. If a receipt lacks it, the pin is as before."""
 
     end: CommentPinEnd
+
+    def describe(self, log: LogFormatter) -> str:
+        return COMMENT_PIN_DESCRIPTIONS[self.end]
 
 
 class CommentPinWriteInput(Record):
@@ -119,3 +123,10 @@ def _parse_pinned_comment_id(body: Any) -> int | None:
     """Return the id of the comment that is pinned on the issue in ``body``, if any. Raises Outage if it is no issue."""
     pinned = parse_shape(body, _IssueWithPinnedComment, "an issue").pinned_comment
     return pinned.id if pinned else None
+
+
+COMMENT_PIN_DESCRIPTIONS = {
+    CommentPinEnd.PINNED: "pinned",
+    CommentPinEnd.LEFT: "not pinned: a person chose otherwise",
+    CommentPinEnd.REFUSED: "not pinned: this GitHub does not pin it",
+}

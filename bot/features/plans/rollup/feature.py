@@ -1,11 +1,10 @@
 """Registers the feature that keeps a roll-up comment on each master issue."""
 
-from bot.features.plans.rollup import layout, suggestions
+from bot.features.plans.rollup import layout
 from bot.features.plans.rollup.branch_ci import NEEDS
 from bot.features.plans.rollup.comment import ROLL_UP_ASPECT, write_roll_up
 from bot.features.plans.rollup.events import EVENTS
 from bot.features.plans.rollup.refresh_rules import list_roll_up_refreshes
-from bot.features.plans.rollup.texts import LOG_DESCRIPTIONS
 from bot.features.plans.rollup.write_preparation import (
     compute_earliest_write_time,
     detect_outdated_roll_up,
@@ -40,6 +39,5 @@ ROLLUP = Feature(
     final_rules=(list_roll_up_refreshes,),
     follow_ups=(FollowUp(detect_outdated_roll_up, ROLL_UP_ASPECT),),
     adoption_previews=(render_roll_up_preview,),
-    log_descriptions=(*LOG_DESCRIPTIONS, suggestions.DESCRIPTION),
     event_sources=EVENTS,
 )

@@ -6,12 +6,12 @@ from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId
 from bot.features.plans.rollup.texts import TEXTS
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.log_text import LogDescription
 from bot.orchestrator.say.suggestions import render_suggestion_match
 from bot.orchestrator.say.wording import TEXTS as CORE_TEXTS
 from bot.orchestrator.say.wording import take_rows_that_fit
 from bot.record.detail import WriteOutcomeDetail
 from bot.record.kind import kind
+from bot.record.log_text import LogFormatter
 from bot.state.feature_tables.suggestions import ModelVerdict, Suggestion
 from bot.text.plain import truncate_line
 from bot.work.suggestions import list_newest_suggestions
@@ -47,6 +47,9 @@ class SuggestionsShown(WriteOutcomeDetail):
         """Return the record after a write at ``now`` that lists ``listed``."""
         rows = (ShownSuggestion(row.item, row.solved_issue, self.find_start(row) or now) for row in listed)
         return SuggestionsShown(tuple(rows))
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"suggestions listed: {len(self.rows)}"
 
 
 def render_suggestions(plan: IssueId, audience: Audience) -> str:
@@ -89,6 +92,3 @@ def _render_row(suggestion: Suggestion, plan: IssueId, audience: Audience) -> st
     name = TEXTS[audience.language].item(name=audience.render_item_without_backlink(item), title=title)
     item_state = CORE_TEXTS[audience.language].state(value=audience.state.items[item].state.value)
     return f"- {name} · {item_state} · {render_suggestion_match(suggestion, plan, audience)}"
-
-
-DESCRIPTION = LogDescription(SuggestionsShown, lambda shown, _: f"suggestions listed: {len(shown.rows)}")

@@ -7,14 +7,14 @@ from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import get_other_end
-from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
 from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import Actor, FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
-from bot.record.link import Link, LinkAddedByCommand, Provenance
+from bot.record.link import Link, Provenance
+from bot.record.link_facts import LinkAddedByCommand
+from bot.record.log_text import LogFormatter, format_provenance
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.state.feature_tables.unlinked_pairs import record_unlinking, was_unlinked
-from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -45,6 +45,9 @@ class SuggestionAnswered(FeatureInbound):
     accepted: bool
     by: Actor
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"on the dashboard, {self.by.login} {_describe_answer(self, log)}"
+
 
 @kind("suggestion-judged")
 class SuggestionJudged(Fact):
@@ -53,6 +56,15 @@ class SuggestionJudged(Fact):
     link: Link
     accepted: bool
     provenance: Provenance
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        answer = SuggestionAnswer(self.link.source, self.link.target, self.accepted, now)
+        SUGGESTION_ANSWERS.put(branch, " ".join(_list_item_keys(self.link)), answer, index)
+        if not self.accepted:
+            record_unlinking(branch, self.link, None)  # Older decisions have not read this row.
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{format_provenance(self.provenance)} {_describe_answer(self, log)}"
 
 
 def _update_transferred_item(answer: SuggestionAnswer, old_id: IssueId, new_id: IssueId) -> SuggestionAnswer:
@@ -105,13 +117,6 @@ def _list_item_keys(link: Link) -> list[str]:
     return sorted(map(make_item_key, (link.source, link.target)))
 
 
-def _store_answer(branch: State, fact: SuggestionJudged, index: Index, now: Instant) -> None:
-    answer = SuggestionAnswer(fact.link.source, fact.link.target, fact.accepted, now)
-    SUGGESTION_ANSWERS.put(branch, " ".join(_list_item_keys(fact.link)), answer, index)
-    if not fact.accepted:
-        record_unlinking(branch, fact.link, None)  # Older decisions have not read this row.
-
-
 def _describe_answer(answer: SuggestionAnswered | SuggestionJudged, log: LogFormatter) -> str:
     return f"{'accepted' if answer.accepted else 'rejected'} the suggestion {log.format_link(answer.link)}"
 
@@ -121,12 +126,3 @@ DECISION_NEEDS = DecisionNeeds(
     people=lambda inbound, _: (inbound.by,) if isinstance(inbound, SuggestionAnswered) else (),
 )
 """Declares what the decision on an answer needs: both items of the link, and the permission of the person."""
-FOLDS = (FactFold(SuggestionJudged, _store_answer),)
-LOG_DESCRIPTIONS = (
-    LogDescription(
-        SuggestionAnswered, lambda answer, log: f"on the dashboard, {answer.by.login} {_describe_answer(answer, log)}"
-    ),
-    LogDescription(
-        SuggestionJudged, lambda fact, log: f"{format_provenance(fact.provenance)} {_describe_answer(fact, log)}"
-    ),
-)

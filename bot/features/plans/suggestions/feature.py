@@ -1,7 +1,7 @@
 """Registers the feature that suggests similar items and a likely master issue."""
 
 from bot.features.plans.suggestions import answers, facts
-from bot.features.plans.suggestions.commands import COMMAND_HANDLER, COMMAND_SPEC, MESSAGE_RENDERER
+from bot.features.plans.suggestions.commands import COMMAND_HANDLER, COMMAND_SPEC
 from bot.features.plans.suggestions.watcher import WorkWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS
@@ -9,10 +9,7 @@ from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS
 SUGGESTIONS = Feature(
     commands=(COMMAND_SPEC,),
     command_handlers=(COMMAND_HANDLER,),
-    message_renderers=(MESSAGE_RENDERER,),
-    folds=(*answers.FOLDS, *facts.FOLDS),
     tables=(answers.SUGGESTION_ANSWERS, PLAN_SUGGESTIONS),
-    log_descriptions=(*answers.LOG_DESCRIPTIONS, *facts.LOG_DESCRIPTIONS),
     rules=(answers.decide_suggestion_answer, facts.record_suggestions),
     workers=(WorkWatcher,),
     decision_inputs=(answers.DECISION_NEEDS,),

@@ -9,15 +9,7 @@ from bot.state.feature_tables.plans import MATCHED_PARTS, PASSAGE_WORK, PLAN_ENT
 PLANS = Feature(
     commands=tracking.COMMAND_SPECS,
     command_handlers=tracking.COMMAND_HANDLERS,
-    folds=(tracking.FOLD, unblocked_notice.FOLD, matching.FOLD, *passages.FOLDS),
     tables=(PLAN_ENTRIES, MATCHED_PARTS, PASSAGE_WORK, TRACKED_MASTERS, TRACKING_TIMES, unblocked_notice.WAITING_ITEMS),
-    message_renderers=(tracking.MESSAGE_RENDERER, unblocked_notice.MESSAGE_RENDERER),
-    log_descriptions=(
-        tracking.LOG_DESCRIPTION,
-        *unblocked_notice.LOG_DESCRIPTIONS,
-        *matching.DESCRIPTIONS,
-        *passages.LOG_DESCRIPTIONS,
-    ),
     rules=(unblocked_notice.record_blocker_change, matching.record_part_matches, passages.record_moved_passages),
     decision_inputs=(passages.NEEDS,),
     workers=(EarlierEntries, matching.PartMatcher, FollowUps),

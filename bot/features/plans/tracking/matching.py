@@ -11,14 +11,13 @@ from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.scheduler import WakeSignal
-from bot.orchestrator.say.log_text import LogDescription
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.orchestrator.sync.part_titles import PartsCompared, collect_unnamed_part_titles, log_part_matches
 from bot.record.inbound import Inbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.record.payload import Decided
 from bot.state.feature_tables.plans import MATCHED_PARTS, PLAN_ENTRIES, PartMatches
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.work.changes import find_items_touched_by_log_entry
 
@@ -29,6 +28,15 @@ class PartsMatched(Fact):
 
     item: IssueId
     matches: PartMatches
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if self.matches:
+            MATCHED_PARTS.put(branch, self.item, self.matches, index)
+        else:
+            MATCHED_PARTS.drop(branch, self.item, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"entries of {log.format_item(self.item)} stand for the parts with the same words"
 
 
 class PartMatcher(FeatureWorker):
@@ -92,23 +100,3 @@ def record_part_matches(inbound: Inbound, situation: Situation) -> Decision:
     if isinstance(inbound, PartsCompared) and inbound.item in situation.known.items:
         return Decision((PartsMatched(inbound.item, inbound.matches),))
     return EMPTY_DECISION
-
-
-def _fold_matches(branch: State, fact: PartsMatched, index: Index, now: Instant) -> None:
-    if fact.matches:
-        MATCHED_PARTS.put(branch, fact.item, fact.matches, index)
-    else:
-        MATCHED_PARTS.drop(branch, fact.item, index)
-
-
-FOLD = FactFold(PartsMatched, _fold_matches)
-DESCRIPTIONS = (
-    LogDescription(
-        PartsCompared,
-        lambda inbound, log: f"ecos compared the entries of {log.format_item(inbound.item)} with its parts",
-    ),
-    LogDescription(
-        PartsMatched,
-        lambda fact, log: f"entries of {log.format_item(fact.item)} stand for the parts with the same words",
-    ),
-)

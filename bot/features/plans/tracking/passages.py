@@ -13,23 +13,20 @@ from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetail
 from bot.orchestrator.inputs.entries import OutlineResolver
 from bot.orchestrator.inputs.incoming_text import list_incoming_texts
 from bot.orchestrator.inputs.situation import Situation, TextRequest
-from bot.orchestrator.say.log_text import LogDescription
 from bot.record.detail import FeatureDetail
 from bot.record.fact import PlanEntry
 from bot.record.inbound import Inbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.record.text import Span, TextLookup
 from bot.state.feature_tables.plans import (
     PASSAGE_WORK,
     PLAN_ENTRIES,
     GapsChanged,
-    PassagesAnswered,
     PassageWork,
     list_gaps,
-    store_gaps,
 )
 from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.text.markdown.reader import parse_markdown
 from bot.text.outline import read_outline_entries
@@ -58,6 +55,20 @@ class PassagesMoved(Fact):
 
     item: IssueId
     moves: PassageMoves
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        moves = dict(self.moves)
+        rows: tuple[PassageWork, ...] = PASSAGE_WORK.of(branch).get(self.item, ())
+        if moved_rows := tuple(replace(row, passage=moves[row.passage]) for row in rows if row.passage in moves):
+            PASSAGE_WORK.put(branch, self.item, moved_rows, index)
+        else:
+            PASSAGE_WORK.drop(branch, self.item, index)
+        if suggestions := PLAN_SUGGESTIONS.of(branch).get(self.item):
+            moved = (replace(row, passage=row.passage and moves.get(row.passage)) for row in suggestions)
+            PLAN_SUGGESTIONS.put(branch, self.item, tuple(moved), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"passages of {log.format_item(self.item)} keep their work"
 
 
 def _list_followed_passages(plan: IssueId, state: State) -> list[Span]:
@@ -154,45 +165,4 @@ def record_moved_passages(inbound: Inbound, situation: Situation) -> Decision:
     return Decision(tuple(facts)) if facts else EMPTY_DECISION
 
 
-def _fold_gaps(branch: State, fact: GapsChanged, index: Index, now: Instant) -> None:
-    store_gaps(branch, fact.item, fact.text, fact.gaps, index)
-
-
-def _fold_answers(branch: State, fact: PassagesAnswered, index: Index, now: Instant) -> None:
-    rows = {(row.passage, row.item): row for row in PASSAGE_WORK.of(branch).get(fact.item, ())}
-    for answer in fact.answers:
-        # Undoing a later approval leaves the link, so it must leave the answer too.
-        earlier = rows.get((answer.passage, answer.item))
-        rows[answer.passage, answer.item] = replace(answer, draft=earlier.draft) if earlier and answer.draft else answer
-    PASSAGE_WORK.put(branch, fact.item, tuple(rows.values()), index)
-
-
-def _fold_moves(branch: State, fact: PassagesMoved, index: Index, now: Instant) -> None:
-    moves = dict(fact.moves)
-    rows: tuple[PassageWork, ...] = PASSAGE_WORK.of(branch).get(fact.item, ())
-    if moved_rows := tuple(replace(row, passage=moves[row.passage]) for row in rows if row.passage in moves):
-        PASSAGE_WORK.put(branch, fact.item, moved_rows, index)
-    else:
-        PASSAGE_WORK.drop(branch, fact.item, index)
-    if suggestions := PLAN_SUGGESTIONS.of(branch).get(fact.item):
-        moved = (replace(row, passage=row.passage and moves.get(row.passage)) for row in suggestions)
-        PLAN_SUGGESTIONS.put(branch, fact.item, tuple(moved), index)
-
-
 NEEDS = DecisionNeeds(lambda *_: (), ask=_find_passages)
-FOLDS = (
-    FactFold(GapsChanged, _fold_gaps),
-    FactFold(PassagesAnswered, _fold_answers),
-    FactFold(PassagesMoved, _fold_moves),
-)
-LOG_DESCRIPTIONS = (
-    LogDescription(GapsChanged, lambda fact, log: f"approved gaps of {log.format_item(fact.item)}: {len(fact.gaps)}"),
-    LogDescription(
-        PassagesAnswered,
-        lambda fact, log: (
-            f"work for passages of {log.format_item(fact.item)}: "
-            + ", ".join(dict.fromkeys(log.format_item(answer.item) for answer in fact.answers))
-        ),
-    ),
-    LogDescription(PassagesMoved, lambda fact, log: f"passages of {log.format_item(fact.item)} keep their work"),
-)

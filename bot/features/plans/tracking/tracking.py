@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from enum import StrEnum
 from typing import Any
 
-from bot.basics.vocabulary import Index, Instant, IssueId, ItemKind, Permission, RepoId
+from bot.basics.vocabulary import IssueId, ItemKind, Permission, RepoId
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import format_item_argument as item_words
 from bot.commands.command import Command
@@ -20,14 +20,12 @@ from bot.orchestrator.inputs.command_answer import (
     resolve_command_item,
 )
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
+from bot.orchestrator.say.audience import Audience
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.observed import LateCommandSkipReason
 from bot.record.snapshots import RepositorySnapshot
-from bot.state.feature_tables.plans import TRACKED_MASTERS, TRACKING_TIMES, TrackingChanged
-from bot.state.fold.facts import FactFold
+from bot.state.feature_tables.plans import TRACKED_MASTERS, TrackingChanged
 from bot.state.model import State
 from bot.state.repo_settings import list_configured_masters
 from bot.text.mentions import ItemMention
@@ -65,6 +63,16 @@ class TrackingOutcome(StrEnum):
 class TrackingReply(Message):
     item: IssueId
     outcome: TrackingOutcome
+
+    def render(self, audience: Audience) -> str:
+        adopted = adoption.is_adopted(self.item.repo, audience.state)
+        name = audience.render_item_link(self.item)
+        return TEXTS[audience.language].tracking(
+            name=name,
+            outcome=self.outcome.value,
+            adopted=adopted,
+            idle=not count_plan(self.item, audience.work).pieces,
+        )
 
 
 def _build_command_spec(command_type: Any) -> CommandSpec[Any]:
@@ -130,30 +138,6 @@ def _list_regrouped_items(command: Track | Untrack) -> tuple[ItemMention | None]
     return (command.target,)
 
 
-def _store_tracking(branch: State, fact: TrackingChanged, index: Index, now: Instant) -> None:
-    if fact.tracked:
-        TRACKED_MASTERS.put(branch, fact.item, True, index)
-        TRACKING_TIMES.put(branch, fact.item, now, None)
-    else:
-        TRACKED_MASTERS.drop(branch, fact.item, index)
-
-
-def _render_tracking_reply(message: TrackingReply, audience: Audience) -> str:
-    adopted = adoption.is_adopted(message.item.repo, audience.state)
-    name = audience.render_item_link(message.item)
-    return TEXTS[audience.language].tracking(
-        name=name,
-        outcome=message.outcome.value,
-        adopted=adopted,
-        idle=not count_plan(message.item, audience.work).pieces,
-    )
-
-
-def _describe_tracking_change(fact: TrackingChanged, log: LogFormatter) -> str:
-    role = "a master issue" if fact.tracked else "an ordinary issue again"
-    return f"{format_provenance(fact.provenance)} made {log.format_item(fact.item)} {role}"
-
-
 def _build_command_subject(command: Track | Untrack) -> CommandSubject:
     """Return what the command refers to, which decides whether it still runs if it is read late."""
     if isinstance(command, Untrack):
@@ -180,6 +164,3 @@ COMMAND_HANDLERS = (
         subject=_build_command_subject,
     ),
 )
-FOLD = FactFold(TrackingChanged, _store_tracking)
-MESSAGE_RENDERER = MessageRenderer(TrackingReply, _render_tracking_reply)
-LOG_DESCRIPTION = LogDescription(TrackingChanged, _describe_tracking_change)

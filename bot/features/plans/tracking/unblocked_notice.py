@@ -7,16 +7,15 @@ from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.orchestrator.inputs import adoption, reply_limit
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.log_text import LogDescription
+from bot.orchestrator.say.audience import Audience
 from bot.record.action import Reply
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.record.message import Message
 from bot.record.policy import LOGIN_PATTERN
 from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.feature_tables.silence import get_silence_end
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.repo_settings import should_notify_when_unblocked
 from bot.state.tables import FeatureTable, prefer_new_item_row
@@ -45,6 +44,9 @@ class WaitSeen(FeatureInbound):
     free: bool = False
     """Whether the item is open and unblocked, so that people are notified."""
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"ecos found that {log.format_item(self.item)} {_describe_waiting(self)}"
+
 
 @kind("wait-noted")
 class WaitNoted(Fact):
@@ -53,12 +55,34 @@ class WaitNoted(Fact):
     item: IssueId
     waits: tuple[IssueId, ...]
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if self.waits:
+            WAITING_ITEMS.put(branch, self.item, self.waits, index)
+        else:
+            WAITING_ITEMS.drop(branch, self.item, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{log.format_item(self.item)} {_describe_waiting(self)}"
+
 
 @kind("freed-told")
 class FreedNotice(Message):
     """The comment that tells people that ``item`` is no longer blocked."""
 
     item: IssueId
+
+    def render(self, audience: Audience) -> str:
+        """Render the notice that an item is unblocked. It mentions the assignees, or else the author, to
+        notify them.
+        """
+        snapshot = audience.state.items.get(self.item)
+        author = () if snapshot is None or snapshot.author.bot else (snapshot.author.login,)
+        logins = get_stored_marks(self.item, audience.state).marks.assignees or author
+        people = (login for login in logins if LOGIN_PATTERN.fullmatch(login) and not login.endswith("]"))
+        return TEXTS[audience.language].freed(
+            people=Markdown(" ").join(Markdown(f"@{login}") for login in people),
+            pull=snapshot is not None and snapshot.is_open_pull,
+        )
 
 
 def detect_blocker_change(item: IssueId, audience: Audience) -> WaitSeen | None:
@@ -118,34 +142,5 @@ def record_blocker_change(inbound: Inbound, situation: Situation) -> Decision:
     return Decision((WaitNoted(item, inbound.waits),), replies)
 
 
-def _store_blockers(branch: State, fact: WaitNoted, index: Index, now: Instant) -> None:
-    if fact.waits:
-        WAITING_ITEMS.put(branch, fact.item, fact.waits, index)
-    else:
-        WAITING_ITEMS.drop(branch, fact.item, index)
-
-
-def _render_unblocked_notice(message: FreedNotice, audience: Audience) -> str:
-    """Render the notice that an item is unblocked. It mentions the assignees, or else the author, to notify them."""
-    snapshot = audience.state.items.get(message.item)
-    author = () if snapshot is None or snapshot.author.bot else (snapshot.author.login,)
-    logins = get_stored_marks(message.item, audience.state).marks.assignees or author
-    people = (login for login in logins if LOGIN_PATTERN.fullmatch(login) and not login.endswith("]"))
-    return TEXTS[audience.language].freed(
-        people=Markdown(" ").join(Markdown(f"@{login}") for login in people),
-        pull=snapshot is not None and snapshot.is_open_pull,
-    )
-
-
 def _describe_waiting(change: WaitSeen | WaitNoted) -> str:
     return "waits" if change.waits else "waits no longer"
-
-
-FOLD = FactFold(WaitNoted, _store_blockers)
-MESSAGE_RENDERER = MessageRenderer(FreedNotice, _render_unblocked_notice)
-LOG_DESCRIPTIONS = (
-    LogDescription(
-        WaitSeen, lambda inbound, log: f"ecos found that {log.format_item(inbound.item)} {_describe_waiting(inbound)}"
-    ),
-    LogDescription(WaitNoted, lambda fact, log: f"{log.format_item(fact.item)} {_describe_waiting(fact)}"),
-)

@@ -19,7 +19,7 @@ from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
 from bot.orchestrator.inputs.incoming_text import is_imported
 from bot.orchestrator.inputs.situation import EMPTY_PARSED_TEXT, Situation, TextRequest
-from bot.orchestrator.say.audience import MessageRenderer
+from bot.orchestrator.say.audience import Audience
 from bot.record.action import Action, Reply
 from bot.record.detail import FeatureDetail
 from bot.record.inbound import Inbound, ItemChange, ItemWritten
@@ -78,6 +78,9 @@ class ClosedByMerge(Message):
 
     pull: IssueId | None
     """The merged pull request, or ``None`` if the issue's readers may not know of it."""
+
+    def render(self, audience: Audience) -> str:
+        return TEXTS[audience.language].closed(name=audience.render_item_link(self.pull) if self.pull else "")
 
 
 def close_issues_after_merge(inbound: Inbound, situation: Situation, changes: DecisionChanges) -> Iterator[Action]:
@@ -263,12 +266,6 @@ async def _find_issues_github_leaves_open(
     return sorted(closed_by_other_words - closed_by_keywords)
 
 
-MESSAGE_RENDERER = MessageRenderer(
-    ClosedByMerge,
-    lambda message, audience: TEXTS[audience.language].closed(
-        name=audience.render_item_link(message.pull) if message.pull else ""
-    ),
-)
 NEEDS = DecisionNeeds(_list_read_keys, ask=_fetch_closable_issues)
 WRITE_KIND = define_state_write(
     CloseMerged,

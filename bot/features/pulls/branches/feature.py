@@ -8,10 +8,7 @@ from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.stated_reverts import STATED_REVERTS
 
 MERGES = Feature(
-    folds=(tracking.FOLD, inference.FOLD, reverts.FOLD),
     tables=(BRANCHES, STATED_REVERTS),
-    message_renderers=(closing.MESSAGE_RENDERER,),
-    log_descriptions=(tracking.LOG_DESCRIPTION, inference.LOG_DESCRIPTION, *reverts.LOG_DESCRIPTIONS),
     write_kinds=(closing.WRITE_KIND,),
     rules=(tracking.record_branches, inference.infer_links, reverts.record_reverts),
     decision_inputs=(tracking.NEEDS, closing.NEEDS),

@@ -3,20 +3,20 @@
 from collections.abc import Iterator
 from operator import attrgetter
 
-from bot.basics.vocabulary import IssueId, ItemKind, Permission, Relation
+from bot.basics.vocabulary import Index, Instant, IssueId, ItemKind, Permission, Relation
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.pull_clues import PullClues
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.orchestrator.say.audience import get_other_end
-from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
 from bot.record.inbound import Inbound, ItemSnapshot
-from bot.record.link import InferredLink, InferredLinkClue, Link, LinksInferred, Origin, Provenance
+from bot.record.link import InferredLink, InferredLinkClue, Link, Origin, Provenance
+from bot.record.link_facts import LinksInferred
 from bot.record.text import Span
 from bot.state import graph
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.fold.facts import FactFold
+from bot.state.fold.facts import apply_fact
 from bot.state.model import State
 
 
@@ -87,15 +87,6 @@ def _may_infer_link(link: Link, state: State) -> bool:
     )
 
 
-def _describe_links_inferred(fact: LinksInferred, log: LogFormatter) -> str:
-    if not fact.inferences:
-        return f"the title and the branch of {log.format_item(fact.pull)} no longer imply a link"
-    links = "; ".join(
-        f"{log.format_link(inference.link)}, by its {inference.clue}, with {log.quote_span(inference.words)}"
-        for inference in fact.inferences
-    )
-    return f"the pull request of {format_provenance(fact.provenance)} implies {links}"
-
-
-FOLD = FactFold(LinksInferred, lambda branch, fact, index, now: graph.replace_inferred_links(branch, fact, index))
-LOG_DESCRIPTION = LogDescription(LinksInferred, _describe_links_inferred)
+@apply_fact.register
+def _fold_links_inferred(fact: LinksInferred, branch: State, index: Index, now: Instant) -> None:
+    graph.replace_inferred_links(branch, fact, index)

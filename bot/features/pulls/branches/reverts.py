@@ -5,11 +5,10 @@ from bot.basics.vocabulary import Index, Instant, IssueId, Permission
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.pull_clues import RevertClue
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.state.feature_tables.stated_reverts import STATED_REVERTS, StatedRevert
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 
 
@@ -20,6 +19,17 @@ class RevertStated(Fact):
     pull: IssueId
     stated: StatedRevert
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if self.stated == StatedRevert():
+            STATED_REVERTS.drop(branch, self.pull, index)
+        else:
+            STATED_REVERTS.put(branch, self.pull, self.stated, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        names = ", ".join(log.format_item(IssueId(self.pull.repo, number)) for number in self.stated.numbers)
+        remark = ", whatever an edit without triage rights says" if self.stated.is_disputed else ""
+        return f"{log.format_item(self.pull)} reverts {names or 'nothing'}{remark}"
+
 
 @kind("earlier-revert-read")
 class EarlierRevertRead(FeatureInbound):
@@ -27,6 +37,9 @@ class EarlierRevertRead(FeatureInbound):
 
     item: IssueId
     stated: StatedRevert
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the stored texts of {log.format_item(self.item)} state a revert"
 
 
 def record_reverts(inbound: Inbound, situation: Situation) -> Decision:
@@ -55,25 +68,3 @@ def _choose_what_counts(clue: RevertClue, stored: StatedRevert, pull: IssueId, s
     if any(right.is_at_least(Permission.TRIAGE) or right is Permission.UNKNOWN for right in rights):
         return clue.stated
     return replace(stored, is_disputed=True)
-
-
-def _fold_revert_stated(branch: State, fact: RevertStated, index: Index, now: Instant) -> None:
-    if fact.stated == StatedRevert():
-        STATED_REVERTS.drop(branch, fact.pull, index)
-    else:
-        STATED_REVERTS.put(branch, fact.pull, fact.stated, index)
-
-
-def _describe_revert_stated(fact: RevertStated, log: LogFormatter) -> str:
-    names = ", ".join(log.format_item(IssueId(fact.pull.repo, number)) for number in fact.stated.numbers)
-    remark = ", whatever an edit without triage rights says" if fact.stated.is_disputed else ""
-    return f"{log.format_item(fact.pull)} reverts {names or 'nothing'}{remark}"
-
-
-FOLD = FactFold(RevertStated, _fold_revert_stated)
-LOG_DESCRIPTIONS = (
-    LogDescription(RevertStated, _describe_revert_stated),
-    LogDescription(
-        EarlierRevertRead, lambda read, log: f"the stored texts of {log.format_item(read.item)} state a revert"
-    ),
-)

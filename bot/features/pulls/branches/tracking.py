@@ -6,7 +6,7 @@ No commits are compared, so a squash counts like any other merge.
 from collections.abc import Iterator
 
 from bot.basics.record import replace
-from bot.basics.vocabulary import Index, Instant, IssueId, IssueRef, ItemKind, ItemState
+from bot.basics.vocabulary import IssueId, IssueRef, ItemKind, ItemState
 from bot.github.changes import build_pull_call
 from bot.github.objects import Pull
 from bot.github.port import Call, Outcome
@@ -22,7 +22,6 @@ from bot.orchestrator.inputs.decision_needs import (
 )
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.detail import FeatureDetail
 from bot.record.import_pages import PageListed
 from bot.record.inbound import Inbound, ItemChange, ItemPollDue, ItemWritten
@@ -32,7 +31,6 @@ from bot.record.snapshots import Branches
 from bot.state.events import get_item_state
 from bot.state.feature_tables.branches import BRANCHES, BranchesObserved, has_only_side_branches
 from bot.state.feature_tables.claims import list_issues_closed_by
-from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State
 
@@ -203,24 +201,6 @@ async def _fetch_current_head_and_branches(
     return [*head, *([BranchesSeen(item, branches)] if (branches := pull.extract_branches()) else ())]
 
 
-def _fold_branches_observed(state: State, fact: BranchesObserved, index: Index, now: Instant) -> None:
-    if fact.branches is None:
-        BRANCHES.drop(state, fact.item, index)
-    else:
-        BRANCHES.put(state, fact.item, fact.branches, index)
-
-
-def _describe_branches_observed(fact: BranchesObserved, log: LogFormatter) -> str:
-    name = log.format_item(fact.item)
-    branches = fact.branches
-    if branches is None:
-        return f"{name} waits on no branch any more"
-    target = "another branch than the default one" if branches.base else "the default branch"
-    return f"{name} is {'merged' if branches.merged_at else 'to be merged'} into {target}"
-
-
-FOLD = FactFold(BranchesObserved, _fold_branches_observed)
-LOG_DESCRIPTION = LogDescription(BranchesObserved, _describe_branches_observed)
 NEEDS = DecisionNeeds(
     lambda inbound, state: map(make_item_key, list_pulls_carried_by_merge(inbound, state)), ask=_fetch_branches
 )

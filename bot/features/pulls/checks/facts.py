@@ -10,10 +10,10 @@ from bot.record.detail import WriteOutcomeDetail
 from bot.record.fact import Fact
 from bot.record.kind import kind
 from bot.record.link import Provenance
+from bot.record.log_text import LogFormatter, format_provenance
 from bot.record.text import Span
 from bot.state import graph
 from bot.state.feature_tables.waivers import WAIVERS, Waiver
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 
@@ -41,6 +41,9 @@ class CycleShown(WriteOutcomeDetail):
     path: tuple[IssueId, ...] = ()
     """The items of the cycle. It is empty if the check shows no cycle."""
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"with {len(self.path) - 1} items in a cycle" if self.path else "without a cycle"
+
 
 @kind("result-shown")
 class ResultShown(WriteOutcomeDetail):
@@ -49,6 +52,9 @@ class ResultShown(WriteOutcomeDetail):
     conclusion: Conclusion
     waits: bool
     """Whether a dependency is open, even if the repository's check level lets the check pass."""
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"with the result {self.conclusion}"
 
 
 MERGE_QUEUE_ENTRIES = FeatureTable("queued", IssueId, MergeQueueEntry)
@@ -68,6 +74,15 @@ class DependenciesWaived(Fact):
     body: TextId | None = None
     """The pull request's description at the time of the waiver."""
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        waiver = Waiver(self.targets, self.provenance, self.at, self.reason, self.body)
+        WAIVERS.put(branch, self.item, waiver, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        reason = f", {log.quote_span(self.reason)}" if self.reason else ""
+        names = ", ".join(map(log.format_item, self.targets))
+        return f"{format_provenance(self.provenance)} lets {log.format_item(self.item)} merge before {names}{reason}"
+
 
 @kind("waiver-withdrawn")
 class WaiverWithdrawn(Fact):
@@ -75,6 +90,12 @@ class WaiverWithdrawn(Fact):
 
     item: IssueId
     provenance: Provenance
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        WAIVERS.drop(branch, self.item, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{format_provenance(self.provenance)} lets {log.format_item(self.item)} wait again"
 
 
 @kind("check-wanted")
@@ -85,6 +106,17 @@ class CheckWanted(Fact):
     """
 
     item: IssueId
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        """Forget the digests of the item's written checks, so that they are written again."""
+        for aspect in (HEAD_CHECK, QUEUE_CHECK, VERDICT_CHECK):
+            own_check = branch.written_aspects.get((self.item, aspect))
+            if own_check is not None:
+                branch.written_aspects = branch.written_aspects.set((self.item, aspect), replace(own_check, text=""))
+                graph.bump_item_version(branch, self.item, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the check of {log.format_item(self.item)} is written again"
 
 
 @kind("queue-changed")
@@ -97,36 +129,13 @@ class QueueChanged(Fact):
     present: bool
     """True if the queue tests it now, false if the queue has stopped doing so."""
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        entry = MERGE_QUEUE_ENTRIES.of(branch).get(self.item)
+        if self.present:
+            MERGE_QUEUE_ENTRIES.put(branch, self.item, MergeQueueEntry(self.commit, self.base), index)
+        elif entry is not None and entry.commit == self.commit:
+            MERGE_QUEUE_ENTRIES.drop(branch, self.item, index)
 
-def _fold_dependencies_waived(branch: State, fact: DependenciesWaived, index: Index, now: Instant) -> None:
-    waiver = Waiver(fact.targets, fact.provenance, fact.at, fact.reason, fact.body)
-    WAIVERS.put(branch, fact.item, waiver, index)
-
-
-def _fold_waiver_withdrawn(branch: State, fact: WaiverWithdrawn, index: Index, now: Instant) -> None:
-    WAIVERS.drop(branch, fact.item, index)
-
-
-def _fold_check_wanted(branch: State, fact: CheckWanted, index: Index, now: Instant) -> None:
-    """Forget the digests of the item's written checks, so that they are written again."""
-    for aspect in (HEAD_CHECK, QUEUE_CHECK, VERDICT_CHECK):
-        own_check = branch.written_aspects.get((fact.item, aspect))
-        if own_check is not None:
-            branch.written_aspects = branch.written_aspects.set((fact.item, aspect), replace(own_check, text=""))
-            graph.bump_item_version(branch, fact.item, index)
-
-
-def _fold_queue_changed(branch: State, fact: QueueChanged, index: Index, now: Instant) -> None:
-    entry = MERGE_QUEUE_ENTRIES.of(branch).get(fact.item)
-    if fact.present:
-        MERGE_QUEUE_ENTRIES.put(branch, fact.item, MergeQueueEntry(fact.commit, fact.base), index)
-    elif entry is not None and entry.commit == fact.commit:
-        MERGE_QUEUE_ENTRIES.drop(branch, fact.item, index)
-
-
-FOLDS = (
-    FactFold(DependenciesWaived, _fold_dependencies_waived),
-    FactFold(WaiverWithdrawn, _fold_waiver_withdrawn),
-    FactFold(CheckWanted, _fold_check_wanted),
-    FactFold(QueueChanged, _fold_queue_changed),
-)
+    def describe(self, log: LogFormatter) -> str:
+        verb = "tries out" if self.present else "no longer tries out"
+        return f"the merge queue {verb} {log.format_item(self.item)} as {self.commit[:7]}"

@@ -1,6 +1,6 @@
 """Registers the dependency checks with the core."""
 
-from bot.features.pulls.checks import link_guards, regrouping
+from bot.features.pulls.checks import link_guards
 from bot.features.pulls.checks.check_run_builder import (
     attach_check_run,
     find_earliest_write_time,
@@ -13,9 +13,8 @@ from bot.features.pulls.checks.check_run_builder import (
 )
 from bot.features.pulls.checks.commands import COMMAND_HANDLERS, COMMAND_SPECS
 from bot.features.pulls.checks.events import EVENTS
-from bot.features.pulls.checks.facts import FOLDS, HEAD_CHECK, MERGE_QUEUE_ENTRIES, QUEUE_CHECK
+from bot.features.pulls.checks.facts import HEAD_CHECK, MERGE_QUEUE_ENTRIES, QUEUE_CHECK
 from bot.features.pulls.checks.follow_up import FurtherChecks, request_reread_of_missed_dependencies
-from bot.features.pulls.checks.messages import LOG_DESCRIPTIONS, MESSAGE_RENDERERS
 from bot.features.pulls.checks.reruns import NEEDS, handle_check_request
 from bot.github.writes.check_run import settle_check_run
 from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
@@ -36,14 +35,7 @@ CHECKS = Feature(
             link_guards.list_repos_needing_permission,
         ),
     ),
-    folds=FOLDS,
     tables=(WAIVERS, MERGE_QUEUE_ENTRIES),
-    message_renderers=(
-        *MESSAGE_RENDERERS,
-        link_guards.MESSAGE_RENDERER,
-        regrouping.MESSAGE_RENDERER,
-    ),
-    log_descriptions=LOG_DESCRIPTIONS,
     write_kinds=tuple(
         WriteKind(
             action=RefreshItemAspect,

@@ -12,10 +12,11 @@ from bot.features.pulls.checks.regrouping import GateKept, collect_merge_blocker
 from bot.features.pulls.checks.rendering import TEXTS
 from bot.orchestrator.inputs.command_answer import CommandAnswer, Speaker, get_speaker_right
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import render_link_sentence
 from bot.record.kind import kind
-from bot.record.link import Link, LinkDeclinedByCommand
+from bot.record.link import Link
+from bot.record.link_facts import LinkDeclinedByCommand
 from bot.record.message import Message
 from bot.state import keys
 from bot.state.model import State
@@ -37,6 +38,14 @@ class DependencyKept(Message):
 
     link: Link
     pull: IssueId
+
+    def render(self, audience: Audience) -> str:
+        return TEXTS[audience.language].dependency_kept(
+            ends=render_link_sentence(self.link, audience),
+            pull=audience.render_item_link(self.pull),
+            repository=audience.render_repo_name(self.pull.repo),
+            needed=WAIVE_PERMISSION.name.lower(),
+        )
 
 
 def find_pulls_held_by_link(link: Link, thread_repo: RepoId, state: State) -> list[IssueId]:
@@ -155,15 +164,3 @@ def guard_gate_dependencies(
             if collect_merge_blockers(pull, state) - collect_merge_blockers(pull, after):
                 return CommandAnswer(GateKept(pull))
     return answer
-
-
-def _render_dependency_kept(message: DependencyKept, audience: Audience) -> str:
-    return TEXTS[audience.language].dependency_kept(
-        ends=render_link_sentence(message.link, audience),
-        pull=audience.render_item_link(message.pull),
-        repository=audience.render_repo_name(message.pull.repo),
-        needed=WAIVE_PERMISSION.name.lower(),
-    )
-
-
-MESSAGE_RENDERER = MessageRenderer(DependencyKept, _render_dependency_kept)

@@ -9,7 +9,7 @@ from typing import ClassVar
 
 from bot.basics.vocabulary import IssueId, Relation
 from bot.features.pulls.checks.rendering import TEXTS
-from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.audience import Audience
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.state.model import State
@@ -28,6 +28,11 @@ class GateKept(Message):
     failed: ClassVar[bool] = True
 
     pull: IssueId
+
+    def render(self, audience: Audience) -> str:
+        return TEXTS[audience.language].gate_kept(
+            pull=audience.render_item_link(self.pull), repository=audience.render_repo_name(self.pull.repo)
+        )
 
 
 def find_items_affected_by_regrouping(regrouped: Iterable[IssueId], state: State) -> Iterator[IssueId]:
@@ -58,12 +63,3 @@ def collect_merge_blockers(pull: IssueId, state: State) -> set[object]:
         if work.is_blocked_by(pull, dependency)
     }
     return {*items, *(reference.words for reference in list_unresolved_merge_blocker_references(pull, work))}
-
-
-def _render_refusal(message: GateKept, audience: Audience) -> str:
-    return TEXTS[audience.language].gate_kept(
-        pull=audience.render_item_link(message.pull), repository=audience.render_repo_name(message.pull.repo)
-    )
-
-
-MESSAGE_RENDERER = MessageRenderer(GateKept, _render_refusal)

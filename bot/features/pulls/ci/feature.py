@@ -4,7 +4,6 @@ Its rules run after the rule that records branches, since they read the branches
 """
 
 from bot.features.pulls.ci import rerun, results
-from bot.features.pulls.ci.descriptions import LOG_DESCRIPTIONS
 from bot.features.pulls.ci.pull_triggers import PullTriggerWatcher
 from bot.features.pulls.ci.stopped_workflows import StoppedWorkflowWatcher
 from bot.features.pulls.ci.worker import ResultWatcher
@@ -12,9 +11,7 @@ from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.ci_runs import CI_RUNS
 
 CI = Feature(
-    folds=results.FOLDS,
     tables=(CI_RUNS,),
-    log_descriptions=LOG_DESCRIPTIONS,
     write_kinds=(rerun.WRITE_KIND,),
     receipt_handlers=(rerun.RECEIPT,),
     rules=(results.record_results, rerun.decide_rerun),

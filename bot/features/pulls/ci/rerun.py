@@ -22,6 +22,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Action
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import kind
+from bot.record.log_text import LogFormatter
 from bot.record.payload import Done
 from bot.record.snapshots import RunKind
 from bot.state.feature_tables.ci_runs import CI_RUNS, CheckFailureCause, blame_failure, list_failed_head_runs
@@ -46,6 +47,9 @@ class RerunDue(FeatureInbound):
     """GitHub's id of the workflow run."""
     attempt: int
     """The number of the failed attempt, which another is to follow."""
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the workflow run {self.run} of {log.format_item(self.item)} is to start again"
 
 
 @kind("rerun")

@@ -17,6 +17,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import Fact, PullHeadObserved
 from bot.record.inbound import CiRunEnded, CommentWritten, FeatureInbound, Inbound, ItemWritten, RunSnapshot
 from bot.record.kind import kind
+from bot.record.log_text import LogFormatter
 from bot.state import keys
 from bot.state.feature_tables.branches import goes_into_side_branch, list_base_pulls
 from bot.state.feature_tables.ci_runs import (
@@ -28,7 +29,7 @@ from bot.state.feature_tables.ci_runs import (
 )
 from bot.state.feature_tables.claims import list_issues_closed_by
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_last_dependency_merge_time, list_needed_pulls
-from bot.state.fold.facts import FactFold
+from bot.state.fold.facts import apply_fact
 from bot.state.model import State
 
 UNUSED_WORKFLOW_AGE = Duration(35 * DAY)
@@ -49,6 +50,19 @@ class RunsOutdated(Fact):
 
     item: IssueId
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        """Move the outdated runs of a pull request to the entry of its repository.
+
+        They are kept since the pull request may be reopened, or get that commit back.
+        """
+        for run in CI_RUNS.of(branch).get(self.item, ()):
+            if not run.on_default:
+                _store_run(branch, RunObserved(make_repository_item_id(self.item.repo), run), None, now)
+        CI_RUNS.drop(branch, self.item, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"earlier workflow runs for {log.format_item(self.item)} no longer count"
+
 
 @kind("base-failure-outdated")
 class BaseFailureOutdated(Fact):
@@ -57,6 +71,22 @@ class BaseFailureOutdated(Fact):
     item: IssueId
     """A pull request or, with the number 0, a repository."""
     run: int
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        """Drop a failed run of the default branch, and blame no other run on it any longer."""
+        kept_runs = []
+        for run in CI_RUNS.of(branch).get(self.item, ()):
+            if run.base_failure and run.base_failure.id == self.run:
+                kept_runs.append(replace(run, base_failure=None, base_fix=None))
+            elif run.id != self.run:
+                kept_runs.append(run)
+        if kept_runs:
+            CI_RUNS.put(branch, self.item, tuple(kept_runs), index)
+        else:
+            CI_RUNS.drop(branch, self.item, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the failure of the run {self.run} no longer counts"
 
 
 @kind("results-due")
@@ -67,6 +97,9 @@ class ResultsDue(FeatureInbound):
     """
 
     item: IssueId
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"there are newer results of CI for {log.format_item(self.item)}"
 
 
 def _store_run(branch: State, fact: RunObserved, index: Index | None, now: Instant) -> None:
@@ -98,38 +131,6 @@ def _is_doubted_predecessor(earlier: RunSnapshot, run: RunSnapshot) -> bool:
         and _build_workflow_key(earlier) == _build_workflow_key(run)
         and rank_run(earlier) < rank_run(run)
     )
-
-
-def _move_runs_to_repository(branch: State, fact: RunsOutdated, index: Index, now: Instant) -> None:
-    """Move the outdated runs of a pull request to the entry of its repository.
-
-    They are kept since the pull request may be reopened, or get that commit back.
-    """
-    for run in CI_RUNS.of(branch).get(fact.item, ()):
-        if not run.on_default:
-            _store_run(branch, RunObserved(make_repository_item_id(fact.item.repo), run), None, now)
-    CI_RUNS.drop(branch, fact.item, index)
-
-
-def _forget_base_failure(branch: State, fact: BaseFailureOutdated, index: Index, now: Instant) -> None:
-    """Drop a failed run of the default branch, and blame no other run on it any longer."""
-    kept_runs = []
-    for run in CI_RUNS.of(branch).get(fact.item, ()):
-        if run.base_failure and run.base_failure.id == fact.run:
-            kept_runs.append(replace(run, base_failure=None, base_fix=None))
-        elif run.id != fact.run:
-            kept_runs.append(run)
-    if kept_runs:
-        CI_RUNS.put(branch, fact.item, tuple(kept_runs), index)
-    else:
-        CI_RUNS.drop(branch, fact.item, index)
-
-
-FOLDS = (
-    FactFold(RunObserved, _store_run),
-    FactFold(RunsOutdated, _move_runs_to_repository),
-    FactFold(BaseFailureOutdated, _forget_base_failure),
-)
 
 
 def record_results(inbound: Inbound, situation: Situation) -> Decision:
@@ -263,3 +264,8 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
 
 
 NEEDS = DecisionNeeds(_list_read_keys, ask=examine_run)
+
+
+@apply_fact.register
+def _fold_run_observed(fact: RunObserved, branch: State, index: Index, now: Instant) -> None:
+    _store_run(branch, fact, index, now)

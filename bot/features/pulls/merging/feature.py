@@ -1,10 +1,7 @@
 """Declares the feature that merges pull requests in order."""
 
 from bot.features.pulls.merging import branch_deletion, commands, rules
-from bot.features.pulls.merging.replies import MESSAGE_RENDERERS
 from bot.features.pulls.merging.request import landing_facts, plan_closing
-from bot.features.pulls.merging.request.facts import FOLDS
-from bot.features.pulls.merging.texts import LOG_DESCRIPTIONS
 from bot.features.pulls.merging.workers import write
 from bot.features.pulls.merging.workers.landing_worker import LandingWatcher
 from bot.features.pulls.merging.workers.stop_worker import StopWatcher
@@ -16,10 +13,7 @@ from bot.state.feature_tables.merges import MERGE_REQUESTS
 MERGING = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
-    folds=(*FOLDS, *landing_facts.FOLDS),
     tables=(MERGE_REQUESTS, LANDINGS, OWN_MERGES),
-    message_renderers=MESSAGE_RENDERERS,
-    log_descriptions=(*LOG_DESCRIPTIONS, *landing_facts.LOG_DESCRIPTIONS, plan_closing.LOG_DESCRIPTION),
     write_kinds=(write.WRITE, plan_closing.WRITE, branch_deletion.WRITE),
     receipt_handlers=(write.RECEIPT,),
     rules=(rules.decide_merging, landing_facts.decide_landing, plan_closing.decide_plan_closing),

@@ -52,7 +52,7 @@ from bot.features.pulls.merging.texts import (
     explain_omission,
 )
 from bot.features.pulls.merging.thread_lists import render_remarks_once, render_titled_list
-from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.mention import render_mention
 from bot.orchestrator.say.wording import MAX_LIST_ROWS, render_item_names
 from bot.record.kind import kind
@@ -87,12 +87,18 @@ class ReleaseRefused(Message):
 
     failed: ClassVar[bool] = True
 
+    def render(self, audience: Audience) -> str:
+        return TEXTS[audience.language].release_refused()
+
 
 @kind("merge-list-refused")
 class LongListRefused(Message):
     """The reply that the list of a merge does not fit into one entry of the log."""
 
     failed: ClassVar[bool] = True
+
+    def render(self, audience: Audience) -> str:
+        return TEXTS[audience.language].list_too_long(is_comment=True)
 
 
 @kind("merge-refused")
@@ -107,6 +113,14 @@ class MergeRefused(Message):
     left_out: tuple[LeftOut, ...] = ()
     caveats: tuple[ObservedFinding, ...] = ()
 
+    def render(self, audience: Audience) -> str:
+        names = Markdown(", ").join(map(audience.render_item_link, filter(audience.can_see_item, self.changed)))
+        refusal = TEXTS[audience.language].refused(why=self.why.value, names=names)
+        left_out = _render_left_out_pulls(self.left_out, audience)
+        warnings = list_warnings(MergeScope((), self.caveats), audience)
+        shown_warnings = drop_repeated_omissions(warnings, self.left_out, audience)
+        return f"{refusal}\n\n{left_out}{render_warnings(shown_warnings, audience)}".strip()
+
 
 @kind("merge-accepted")
 class MergeAccepted(Message):
@@ -116,6 +130,17 @@ class MergeAccepted(Message):
     """The pull requests of the request. One that is known to stop or to wait has that stage and note already."""
     left_out: tuple[LeftOut, ...] = ()
     caveats: tuple[ObservedFinding, ...] = ()
+
+    def render(self, audience: Audience) -> str:
+        say = TEXTS[audience.language]
+        ending: str = say.how_to_cancel()
+        if all(requested.is_ruled_out for requested in self.pulls):
+            # No request is recorded then, so only this message knows what GitHub has shown.
+            halted = tuple(HaltedPull(requested.pull, requested.stage, requested.note) for requested in self.pulls)
+            prediction = MergePrediction(tuple(row.pull for row in halted), self.left_out, halted)
+            ending = _say_how_to_go_on(self.pulls, audience, prediction)
+        title = say.accepted(without_ci=_is_without_ci(self.pulls))
+        return f"{render_merge_list(title, self, audience)}{ending}"
 
 
 @kind("merge-unconfirmed")
@@ -129,6 +154,11 @@ class MergeUnconfirmed(Message):
     caveats: tuple[ObservedFinding, ...]
     has_options: bool
 
+    def render(self, audience: Audience) -> str:
+        say = TEXTS[audience.language]
+        listed = render_merge_list(say.foreseen(without_ci=_is_without_ci(self.pulls)), self, audience)
+        return f"{say.unconfirmed(has_options=self.has_options)}\n\n{listed}".strip()
+
 
 @kind("merge-cancelled")
 class MergeCancelled(Message):
@@ -139,6 +169,12 @@ class MergeCancelled(Message):
     had_request: bool
     ended: tuple[RequestedPull, ...] = ()
     """The pull requests of the request that were merged or stopped before the cancellation."""
+
+    def render(self, audience: Audience) -> str:
+        cancelled = TEXTS[audience.language].cancelled(known=self.had_request)
+        if not any(audience.can_see_item(requested.pull) for requested in self.ended):
+            return cancelled
+        return f"{cancelled}\n\n{_render_outcomes(self.ended, audience)}"
 
 
 @kind("merge-finished")
@@ -151,6 +187,16 @@ class MergeFinished(Message):
     item: IssueId
     pulls: tuple[RequestedPull, ...]
 
+    def render(self, audience: Audience) -> str:
+        is_cancelled = all(requested.stage is MergeStage.CANCELLED for requested in self.pulls)
+        mention = "" if is_cancelled else render_mention(self.item, audience.state)
+        parts = (
+            f"{mention} {_render_outcomes(self.pulls, audience)}".lstrip(),
+            _name_other_pulls(self, audience),
+            say_how_to_close(self.item, audience),
+        )
+        return "\n\n".join(filter(None, parts))
+
 
 def _render_left_out_pulls(left_out: Iterable[LeftOut], audience: Audience) -> str:
     say = TEXTS[audience.language]
@@ -160,15 +206,6 @@ def _render_left_out_pulls(left_out: Iterable[LeftOut], audience: Audience) -> s
         if audience.can_see_item(row.pull)
     )
     return render_titled_list(say.left_out(), render_remarks_once(rows, audience), audience)
-
-
-def _render_refusal(message: MergeRefused, audience: Audience) -> str:
-    names = Markdown(", ").join(map(audience.render_item_link, filter(audience.can_see_item, message.changed)))
-    refusal = TEXTS[audience.language].refused(why=message.why.value, names=names)
-    left_out = _render_left_out_pulls(message.left_out, audience)
-    warnings = list_warnings(MergeScope((), message.caveats), audience)
-    shown_warnings = drop_repeated_omissions(warnings, message.left_out, audience)
-    return f"{refusal}\n\n{left_out}{render_warnings(shown_warnings, audience)}".strip()
 
 
 def _announce_steps(requested: RequestedPull, audience: Audience, *, with_test: bool) -> Markdown:
@@ -320,42 +357,6 @@ def _say_how_to_go_on(
     return " ".join(render(item, audience, prediction) for render in NEXT_STEP_RENDERERS.rows)
 
 
-def _render_acceptance(message: MergeAccepted, audience: Audience) -> str:
-    say = TEXTS[audience.language]
-    ending: str = say.how_to_cancel()
-    if all(requested.is_ruled_out for requested in message.pulls):
-        # No request is recorded then, so only this message knows what GitHub has shown.
-        halted = tuple(HaltedPull(requested.pull, requested.stage, requested.note) for requested in message.pulls)
-        prediction = MergePrediction(tuple(row.pull for row in halted), message.left_out, halted)
-        ending = _say_how_to_go_on(message.pulls, audience, prediction)
-    title = say.accepted(without_ci=_is_without_ci(message.pulls))
-    return f"{render_merge_list(title, message, audience)}{ending}"
-
-
-def _render_unconfirmed(message: MergeUnconfirmed, audience: Audience) -> str:
-    say = TEXTS[audience.language]
-    listed = render_merge_list(say.foreseen(without_ci=_is_without_ci(message.pulls)), message, audience)
-    return f"{say.unconfirmed(has_options=message.has_options)}\n\n{listed}".strip()
-
-
-def _render_cancellation(message: MergeCancelled, audience: Audience) -> str:
-    cancelled = TEXTS[audience.language].cancelled(known=message.had_request)
-    if not any(audience.can_see_item(requested.pull) for requested in message.ended):
-        return cancelled
-    return f"{cancelled}\n\n{_render_outcomes(message.ended, audience)}"
-
-
-def _render_final_report(message: MergeFinished, audience: Audience) -> str:
-    is_cancelled = all(requested.stage is MergeStage.CANCELLED for requested in message.pulls)
-    mention = "" if is_cancelled else render_mention(message.item, audience.state)
-    parts = (
-        f"{mention} {_render_outcomes(message.pulls, audience)}".lstrip(),
-        _name_other_pulls(message, audience),
-        say_how_to_close(message.item, audience),
-    )
-    return "\n\n".join(filter(None, parts))
-
-
 def _name_other_pulls(message: MergeFinished, audience: Audience) -> str:
     """Name the plan's open pull requests that the request has left out."""
     if message.item not in audience.state.items:
@@ -407,14 +408,3 @@ def _render_outcomes(ended: Sequence[RequestedPull], audience: Audience) -> str:
         keys |= _list_shown_check_keys(pulls)
         report += f"{_say_how_to_go_on(pulls, audience)}\n\n{render_warning_mark(keys)}"
     return report.strip()
-
-
-MESSAGE_RENDERERS = (
-    MessageRenderer(MergeRefused, _render_refusal),
-    MessageRenderer(ReleaseRefused, lambda _, audience: TEXTS[audience.language].release_refused()),
-    MessageRenderer(LongListRefused, lambda _, audience: TEXTS[audience.language].list_too_long(is_comment=True)),
-    MessageRenderer(MergeAccepted, _render_acceptance),
-    MessageRenderer(MergeUnconfirmed, _render_unconfirmed),
-    MessageRenderer(MergeFinished, _render_final_report),
-    MessageRenderer(MergeCancelled, _render_cancellation),
-)

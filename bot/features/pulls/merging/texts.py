@@ -8,7 +8,6 @@ from bot.features.pulls.merging.conflicts.texts import explain_mutual_conflict
 from bot.features.pulls.merging.observed.dropped_work import build_drop_note, can_drop_take_out
 from bot.features.pulls.merging.outside.texts import explain_user_stop
 from bot.features.pulls.merging.pins.pin_texts import describe_pin_stage
-from bot.features.pulls.merging.request import facts
 from bot.features.pulls.merging.request.check_waivers import find_requested_item, format_command_without_ci
 from bot.features.pulls.merging.request.ended_stops import can_recheck
 from bot.features.pulls.merging.request.prediction_data import HaltedPull, LeftOut, OmissionReason
@@ -27,7 +26,6 @@ from bot.features.pulls.merging.testing.tested_texts import (
     explain_merged_gap,
 )
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.orchestrator.say.merge_sequence import compute_merge_sequence
 from bot.state.check_judge import UnstartedChecks
 from bot.state.feature_tables.drops import DropStage, list_pending_drops
@@ -363,45 +361,3 @@ def explain_halt(halted: HaltedPull, item: IssueId, audience: Audience, language
         return pins or TEXTS[language].awaits_github()
     command = PLAN_COMMAND if audience.where else f"ecos plan '{get_issue_ref(audience.state, halted.pull)}'"
     return describe_stage(RequestedPull(halted.pull, head, "", halted.stage), audience, language, command)
-
-
-def _describe_call(call: facts.MergeCalled, log: LogFormatter) -> str:
-    if call.request is None:
-        return f"somebody cancelled the merge of {log.format_item(call.item)}"
-    return f"{call.request.by.login} asked to merge {log.format_item(call.item)}"
-
-
-def _describe_wait(fact: facts.MergeWaitNoted, log: LogFormatter) -> str:
-    subject = f"the merge of {log.format_item(fact.pull)}"
-    if fact.recheck is None:
-        return f"{subject} waits: {fact.note.cause if fact.note else 'a moment'}"
-    is_mended = fact.recheck.stage is MergeStage.WAITING
-    return f"what stopped {subject} is gone" if is_mended else f"{subject} would now stop: {fact.recheck.stage}"
-
-
-def _describe_request(fact: facts.MergeRequested, log: LogFormatter) -> str:
-    pulls = (f"{log.format_item(requested.pull)} at {requested.head[:7]}" for requested in fact.request.pulls)
-    return f"ecos is to merge for {fact.request.by.login}: {', '.join(pulls)}"
-
-
-LOG_DESCRIPTIONS = (
-    LogDescription(facts.MergeCalled, _describe_call),
-    LogDescription(facts.MergeRequested, _describe_request),
-    LogDescription(facts.MergeStepDue, lambda due, log: f"the merge of {log.format_item(due.pull)} has a next step"),
-    LogDescription(
-        facts.MergeWaitChanged, lambda wait, log: f"the merge of {log.format_item(wait.pull)} waits for something else"
-    ),
-    LogDescription(facts.MergeWaitNoted, _describe_wait),
-    LogDescription(
-        facts.MergeCleared, lambda fact, log: f"{log.format_item(fact.pull)} may be merged into {fact.base_commit[:7]}"
-    ),
-    LogDescription(
-        facts.MergeHeadMoved,
-        lambda fact, log: f"the merge of {log.format_item(fact.pull)} covers {fact.head[:7]}, as announced",
-    ),
-    LogDescription(
-        facts.MergeEnded, lambda fact, log: f"the merge of {log.format_item(fact.pull)} has ended: {fact.stage}"
-    ),
-    LogDescription(facts.MergeReportDue, lambda due, log: f"nothing of {log.format_item(due.item)} waits to merge"),
-    LogDescription(facts.MergeReported, lambda fact, log: f"the merge of {log.format_item(fact.item)} is reported"),
-)

@@ -1,12 +1,11 @@
 """The facts that an adoption began or ended, and their tables in the state."""
 
-from bot.basics.vocabulary import Index, InstallationId, Instant, IssueId
-from bot.orchestrator.inputs.command_answer import OPERATOR
+from bot.basics.vocabulary import OPERATOR, Index, InstallationId, Instant, IssueId
 from bot.record.fact import UnpromptedWritesToggled
 from bot.record.kind import kind
 from bot.record.link import Provenance
+from bot.record.log_text import LogFormatter, format_provenance
 from bot.state.feature_tables.adoption import ADOPTION_STOPS, Stop
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 
@@ -25,6 +24,17 @@ class InstallationAdopted(UnpromptedWritesToggled):
     item: IssueId | None = None
     """The thread in which the command was given, or ``None`` if it was given outside a thread."""
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        ADOPTED.put(branch, self.installation, index, index)
+        ADOPTION_STOPS.discard(branch, self.installation)
+        if self.item is not None:
+            ADOPTION_THREADS.put(branch, self.installation, (self.item, self.at), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return (
+            f"{format_provenance(self.provenance)} allowed ecos to write by itself in installation {self.installation}"
+        )
+
 
 @kind("adoption-stopped")
 class AdoptionStopped(UnpromptedWritesToggled):
@@ -32,18 +42,13 @@ class AdoptionStopped(UnpromptedWritesToggled):
 
     provenance: Provenance
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        ADOPTION_STOPS.put(branch, self.installation, Stop(index, self.provenance.by == OPERATOR), index)
+        ADOPTED.discard(branch, self.installation)
+        ADOPTION_THREADS.discard(branch, self.installation)
 
-def _fold_adopted(branch: State, fact: InstallationAdopted, index: Index, now: Instant) -> None:
-    ADOPTED.put(branch, fact.installation, index, index)
-    ADOPTION_STOPS.discard(branch, fact.installation)
-    if fact.item is not None:
-        ADOPTION_THREADS.put(branch, fact.installation, (fact.item, fact.at), index)
-
-
-def _fold_adoption_stopped(branch: State, fact: AdoptionStopped, index: Index, now: Instant) -> None:
-    ADOPTION_STOPS.put(branch, fact.installation, Stop(index, fact.provenance.by == OPERATOR), index)
-    ADOPTED.discard(branch, fact.installation)
-    ADOPTION_THREADS.discard(branch, fact.installation)
-
-
-FOLDS = (FactFold(InstallationAdopted, _fold_adopted), FactFold(AdoptionStopped, _fold_adoption_stopped))
+    def describe(self, log: LogFormatter) -> str:
+        return (
+            f"{format_provenance(self.provenance)} stopped ecos from writing by "
+            f"itself in installation {self.installation}"
+        )

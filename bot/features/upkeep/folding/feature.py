@@ -2,8 +2,6 @@
 
 from bot.features.upkeep.folding.replies import (
     ANSWERING_REPLIES,
-    FOLD,
-    LOG_DESCRIPTIONS,
     OUTDATED_REPLIES,
     RECEIPT,
     OutdatedWatcher,
@@ -13,10 +11,8 @@ from bot.features.upkeep.folding.write import WRITE
 from bot.orchestrator.feature import Feature
 
 FOLDING = Feature(
-    folds=(FOLD,),
     tables=(ANSWERING_REPLIES, OUTDATED_REPLIES),
     receipt_handlers=(RECEIPT,),
-    log_descriptions=LOG_DESCRIPTIONS,
     rules=(decide_outdated_reply,),
     workers=(OutdatedWatcher,),
     write_kinds=(WRITE,),

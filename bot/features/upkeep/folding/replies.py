@@ -10,13 +10,12 @@ from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.runtime.context import WorkerContext
-from bot.orchestrator.say.log_text import LogDescription
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.action import Reply
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.record.payload import Done, Received
-from bot.state.fold.facts import FactFold
 from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
 from bot.state.pending import PendingAction
@@ -47,6 +46,9 @@ class ReplyOutdated(FeatureInbound):
     item: IssueId
     comment: CommentId
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"a newer reply in {log.format_item(self.item)} repeats comment {self.comment}"
+
 
 @kind("reply-retired")
 class ReplyRetired(Fact):
@@ -54,6 +56,12 @@ class ReplyRetired(Fact):
 
     item: IssueId
     comment: CommentId
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        OUTDATED_REPLIES.discard(branch, self.comment)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"comment {self.comment} of {log.format_item(self.item)} is outdated"
 
 
 def _record_posted_reply(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
@@ -121,13 +129,3 @@ def decide_outdated_reply(inbound: Inbound, situation: Situation) -> Decision:
 
 
 RECEIPT = ReceiptHandler(Reply, _record_posted_reply)
-FOLD = FactFold(ReplyRetired, lambda branch, fact, *_: OUTDATED_REPLIES.discard(branch, fact.comment))
-LOG_DESCRIPTIONS = (
-    LogDescription(
-        ReplyOutdated,
-        lambda inbound, log: f"a newer reply in {log.format_item(inbound.item)} repeats comment {inbound.comment}",
-    ),
-    LogDescription(
-        ReplyRetired, lambda fact, log: f"comment {fact.comment} of {log.format_item(fact.item)} is outdated"
-    ),
-)

@@ -3,18 +3,16 @@
 The ``item`` of a scan's inbounds has the number 0: it stands for the repository.
 """
 
-from typing import Any
-
 from bot.basics.vocabulary import Index, Instant, IssueId, RepoId
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_timestamp
 from bot.record.fact import RepositoryObserved
 from bot.record.import_pages import ImportAdvanced, ImportBegun, PageListed
 from bot.record.inbound import BackgroundWorkFailed, FeatureInbound, Inbound, RepositorySnapshot
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.state import imports
-from bot.state.fold.facts import FactFold
+from bot.state.fold.facts import apply_fact
 from bot.state.imports import SCANS, Scan
 from bot.state.model import State
 
@@ -26,6 +24,9 @@ class RescanAsked(FeatureInbound):
     item: IssueId
     changed: Instant
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"a scan of {log.format_repository(self.item.repo)} began"
+
 
 @kind("scan-ended")
 class ScanEnded(FeatureInbound):
@@ -33,6 +34,9 @@ class ScanEnded(FeatureInbound):
 
     item: IssueId
     scan: Scan
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"a scan of {log.format_repository(self.item.repo)} ended"
 
 
 @kind("repository-named")
@@ -42,6 +46,9 @@ class RepositoryNamed(FeatureInbound):
     item: IssueId
     repository: RepositorySnapshot
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"a text may name {self.repository.name}"
+
 
 @kind("scanned")
 class RepositoryScanned(Fact):
@@ -49,6 +56,12 @@ class RepositoryScanned(Fact):
 
     repo: RepoId
     scan: Scan
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        SCANS.put(branch, self.repo, self.scan, None)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{log.format_repository(self.repo)} is scanned"
 
 
 def decide_import_progress(inbound: Inbound, situation: Situation) -> Decision:
@@ -73,28 +86,11 @@ def _derive_progress_fact(inbound: Inbound, state: State) -> Fact | None:
             return None
 
 
-def _store_scan(branch: State, fact: RepositoryScanned, index: Index, now: Instant) -> None:
-    SCANS.put(branch, fact.repo, fact.scan, None)
+@apply_fact.register
+def _fold_import_advanced(fact: ImportAdvanced, branch: State, index: Index, now: Instant) -> None:
+    imports.record_import_step(branch, fact, index, now)
 
 
-def _describe_imported_page(fact: ImportAdvanced, log: LogFormatter) -> str:
-    page = "the last page" if fact.step.onward is None else "a page"
-    return f"{page} of {fact.step.what} of {log.format_repository(fact.repo)} is read"
-
-
-FOLDS: tuple[FactFold[Any], ...] = (
-    FactFold(ImportAdvanced, imports.record_import_step),
-    FactFold(ImportBegun, imports.begin_reimport),
-    FactFold(RepositoryScanned, _store_scan),
-)
-LOG_DESCRIPTIONS: tuple[LogDescription[Any], ...] = (
-    LogDescription(ImportAdvanced, _describe_imported_page),
-    LogDescription(
-        ImportBegun,
-        lambda fact, log: f"{log.format_repository(fact.repo)} is read again from {format_timestamp(fact.changed)}",
-    ),
-    LogDescription(RepositoryScanned, lambda fact, log: f"{log.format_repository(fact.repo)} is scanned"),
-    LogDescription(RescanAsked, lambda inbound, log: f"a scan of {log.format_repository(inbound.item.repo)} began"),
-    LogDescription(ScanEnded, lambda inbound, log: f"a scan of {log.format_repository(inbound.item.repo)} ended"),
-    LogDescription(RepositoryNamed, lambda inbound, _: f"a text may name {inbound.repository.name}"),
-)
+@apply_fact.register
+def _fold_import_begun(fact: ImportBegun, branch: State, index: Index, now: Instant) -> None:
+    imports.begin_reimport(branch, fact, index, now)

@@ -4,7 +4,7 @@ from bot.basics.vocabulary import FOREVER, Index, Instant, IssueId
 from bot.record.fact import ThreadMuteChanged
 from bot.record.kind import kind
 from bot.record.link import Provenance
-from bot.state.fold.facts import FactFold
+from bot.record.log_text import LogFormatter, format_provenance, format_timestamp
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 
@@ -19,6 +19,13 @@ class ThreadMuted(ThreadMuteChanged):
     provenance: Provenance
     until: Instant = FOREVER
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        MUTED_UNTIL.put(branch, self.item, self.until, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        end = "" if self.until == FOREVER else f" until {format_timestamp(self.until)}"
+        return f"{format_provenance(self.provenance)} muted {log.format_item(self.item)}{end}"
+
 
 @kind("thread-unmuted")
 class ThreadUnmuted(ThreadMuteChanged):
@@ -26,13 +33,8 @@ class ThreadUnmuted(ThreadMuteChanged):
 
     provenance: Provenance
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        MUTED_UNTIL.drop(branch, self.item, index)
 
-def _store_mute(branch: State, fact: ThreadMuted, index: Index, now: Instant) -> None:
-    MUTED_UNTIL.put(branch, fact.item, fact.until, index)
-
-
-def _remove_mute(branch: State, fact: ThreadUnmuted, index: Index, now: Instant) -> None:
-    MUTED_UNTIL.drop(branch, fact.item, index)
-
-
-FOLDS = (FactFold(ThreadMuted, _store_mute), FactFold(ThreadUnmuted, _remove_mute))
+    def describe(self, log: LogFormatter) -> str:
+        return f"{format_provenance(self.provenance)} unmuted {log.format_item(self.item)}"

@@ -7,11 +7,10 @@ from bot.basics.record import Record
 from bot.basics.vocabulary import Index, Instant, IssueId, RepoId, TextId
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.record.text import TextLookup
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 
@@ -57,11 +56,20 @@ class PlanFilesListed(FeatureInbound):
     """An item with the number 0, which stands for the repository."""
     files: FileList
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"the files of {log.format_repository(self.item.repo)} were listed"
+
 
 @kind("plan-files-observed")
 class PlanFilesObserved(Fact):
     repo: RepoId
     files: FileList
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        FILE_LISTS.put(branch, self.repo, self.files, None)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the plan files of {log.format_repository(self.repo)} are known"
 
 
 def record_plan_files(inbound: Inbound, situation: Situation) -> Decision:
@@ -69,19 +77,3 @@ def record_plan_files(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, PlanFilesListed):
         return EMPTY_DECISION
     return Decision((PlanFilesObserved(inbound.item.repo, inbound.files),))
-
-
-def _store_plan_files(branch: State, fact: PlanFilesObserved, index: Index, now: Instant) -> None:
-    FILE_LISTS.put(branch, fact.repo, fact.files, None)
-
-
-def _describe_inbound(inbound: PlanFilesListed, log: LogFormatter) -> str:
-    return f"the files of {log.format_repository(inbound.item.repo)} were listed"
-
-
-def _describe_fact(fact: PlanFilesObserved, log: LogFormatter) -> str:
-    return f"the plan files of {log.format_repository(fact.repo)} are known"
-
-
-FOLD = FactFold(PlanFilesObserved, _store_plan_files)
-DESCRIPTIONS = (LogDescription(PlanFilesListed, _describe_inbound), LogDescription(PlanFilesObserved, _describe_fact))

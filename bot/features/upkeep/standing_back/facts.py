@@ -3,6 +3,7 @@
 from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.state.feature_tables.standing_back import (
     RIVAL,
     SINGLE_ROW_KEY,
@@ -11,7 +12,6 @@ from bot.state.feature_tables.standing_back import (
     TakeOver,
     find_take_over,
 )
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 
 
@@ -28,6 +28,9 @@ class RivalSeen(FeatureInbound):
     lot: int = 0
     """The number that identifies the start of the other installation."""
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"another installation wrote in {log.format_item(self.item)}"
+
 
 @kind("take-over-found")
 class TakeOverFound(FeatureInbound):
@@ -39,6 +42,9 @@ class TakeOverFound(FeatureInbound):
     at: Instant
     displaced: int
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"a comment in {log.format_item(self.item)} shows that this installation had taken over"
+
 
 @kind("take-over-asked")
 class TakeOverAsked(FeatureInbound):
@@ -46,6 +52,9 @@ class TakeOverAsked(FeatureInbound):
 
     item: IssueId
     """The item where the other installation was seen."""
+
+    def describe(self, log: LogFormatter) -> str:
+        return "the operator asked this installation to take over"
 
 
 @kind("stood-back")
@@ -56,6 +65,12 @@ class StoodBack(Fact):
     took_over: Instant
     lot: int = 0
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        RIVAL.put(branch, SINGLE_ROW_KEY, RivalInstallation(self.item, self.took_over, self.lot), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return "this installation stands back"
+
 
 @kind("took-over")
 class TookOver(Fact):
@@ -65,20 +80,15 @@ class TookOver(Fact):
     displaced: int = 0
     """The lot of the installation that was displaced."""
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        """Record a take-over in the state, and forget the rival.
 
-def _store_rival(branch: State, fact: StoodBack, index: Index, now: Instant) -> None:
-    RIVAL.put(branch, SINGLE_ROW_KEY, RivalInstallation(fact.item, fact.took_over, fact.lot), index)
+        Waiting writes are dropped only if this installation had stood back, since otherwise no other installation
+        has done them.
+        """
+        since = index if SINGLE_ROW_KEY in RIVAL.of(branch) else find_take_over(branch).index
+        RIVAL.discard(branch, SINGLE_ROW_KEY)
+        TAKE_OVER.put(branch, SINGLE_ROW_KEY, TakeOver(self.at, since, self.displaced), index)
 
-
-def _store_take_over(branch: State, fact: TookOver, index: Index, now: Instant) -> None:
-    """Record a take-over in the state, and forget the rival.
-
-    Waiting writes are dropped only if this installation had stood back, since otherwise no other installation
-    has done them.
-    """
-    since = index if SINGLE_ROW_KEY in RIVAL.of(branch) else find_take_over(branch).index
-    RIVAL.discard(branch, SINGLE_ROW_KEY)
-    TAKE_OVER.put(branch, SINGLE_ROW_KEY, TakeOver(fact.at, since, fact.displaced), index)
-
-
-FOLDS = (FactFold(StoodBack, _store_rival), FactFold(TookOver, _store_take_over))
+    def describe(self, log: LogFormatter) -> str:
+        return "this installation took over"

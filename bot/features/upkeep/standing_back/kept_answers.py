@@ -9,16 +9,15 @@ from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.runtime.recovery import get_entry_time
-from bot.orchestrator.say.log_text import LogDescription
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.action import Action, React, Reply
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.record.observed import LATE_COMMAND_AGE, CommandsReadLate, EarlierCommandOutcome
 from bot.record.payload import Received
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.feature_tables.standing_back import KEPT_ANSWERS, KeptAnswer, is_standing_back
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 
 
@@ -31,12 +30,22 @@ class KeptAnswerDue(FeatureInbound):
     item: IssueId
     cause: str
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"another installation was to answer a command in {log.format_item(self.item)}"
+
 
 @kind("kept-answer-ended")
 class KeptAnswerEnded(Fact):
     """The fact that the answer for ``cause`` is no longer kept, since it has been dealt with."""
 
     cause: str
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if self.cause in KEPT_ANSWERS.of(branch):
+            KEPT_ANSWERS.drop(branch, self.cause, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return "the answer is no longer left to another installation"
 
 
 class KeptAnswerWorker(FeatureWorker):
@@ -122,16 +131,4 @@ def _list_missing_actions(kept_answer: KeptAnswer, situation: Situation) -> Iter
             yield action
 
 
-def _drop_answer(branch: State, fact: KeptAnswerEnded, index: Index, now: Instant) -> None:
-    if fact.cause in KEPT_ANSWERS.of(branch):
-        KEPT_ANSWERS.drop(branch, fact.cause, index)
-
-
 NEEDS = DecisionNeeds(lambda *_: (), ask=_search_for_rivals_answer)
-FOLD = FactFold(KeptAnswerEnded, _drop_answer)
-LOG_DESCRIPTIONS = (
-    LogDescription(
-        KeptAnswerDue, lambda due, log: f"another installation was to answer a command in {log.format_item(due.item)}"
-    ),
-    LogDescription(KeptAnswerEnded, lambda *_: "the answer is no longer left to another installation"),
-)

@@ -19,7 +19,7 @@ from bot.orchestrator.inputs.command_answer import (
     resolve_command_item,
 )
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.audience import Audience, MessageRenderer, get_other_end
+from bot.orchestrator.say.audience import Audience, get_other_end
 from bot.orchestrator.say.undoable_acts import UNDO_HANDLERS, UndoableAct, UndoHandler
 from bot.orchestrator.say.wording import render_link_sentence, render_unlink_command, truncate_list
 from bot.record.inbound import RepositorySnapshot
@@ -45,19 +45,18 @@ class NothingUndone(Message):
     others: tuple[UndoableAct, ...] = ()
     """The acts at ``item`` that can be undone instead."""
 
+    def render(self, audience: Audience) -> str:
+        texts = TEXTS[audience.language]
+        if self.late is not None:
+            link = self.late.link
+            return texts.late(by_hand=render_unlink_command(link, audience) if link else "", what=self.late.what)
+        if self.others:
+            rows = [*_render_undo_choices(self.others, self.item, audience)]
+            return texts.others(rows=[*map(Markdown, truncate_list(rows, audience))])
+        return texts.nothing()
+
 
 TEXTS = MessageTemplates(__file__)
-
-
-def _render_nothing_undone(message: NothingUndone, audience: Audience) -> str:
-    texts = TEXTS[audience.language]
-    if message.late is not None:
-        link = message.late.link
-        return texts.late(by_hand=render_unlink_command(link, audience) if link else "", what=message.late.what)
-    if message.others:
-        rows = [*_render_undo_choices(message.others, message.item, audience)]
-        return texts.others(rows=[*map(Markdown, truncate_list(rows, audience))])
-    return texts.nothing()
 
 
 def _render_undo_choices(acts: tuple[UndoableAct, ...], item: IssueId, audience: Audience) -> Iterator[Markdown]:
@@ -72,9 +71,6 @@ def _render_undo_choices(acts: tuple[UndoableAct, ...], item: IssueId, audience:
         if act.link is not None and count_by_name[act.what] > 1:
             command += f" {audience.render_short_name(get_other_end(act.link, item))}"
         yield texts.choice(command=command, link=render_link_sentence(act.link, audience) if act.link else "")
-
-
-MESSAGE_RENDERERS = (MessageRenderer(NothingUndone, _render_nothing_undone),)
 
 
 class Undo(Command):

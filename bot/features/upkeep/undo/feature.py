@@ -1,6 +1,6 @@
 """Registers the undo feature's command, its handler and its message renderer with the core."""
 
-from bot.features.upkeep.undo.commands import COMMAND_HANDLERS, COMMAND_SPECS, MESSAGE_RENDERERS
+from bot.features.upkeep.undo.commands import COMMAND_HANDLERS, COMMAND_SPECS
 from bot.orchestrator.feature import Feature
 
-UNDO = Feature(commands=COMMAND_SPECS, command_handlers=COMMAND_HANDLERS, message_renderers=MESSAGE_RENDERERS)
+UNDO = Feature(commands=COMMAND_SPECS, command_handlers=COMMAND_HANDLERS)

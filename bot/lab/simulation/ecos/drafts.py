@@ -8,7 +8,9 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 
 from bot.basics.vocabulary import DraftId, Index, IssueId, Permission, UserId
-from bot.features.plans.drafts.facts import LINK_THEORY_ASPECT, CrewAnswered, DraftApproved, DraftAsked
+from bot.features.plans.drafts.approved import DraftApproved
+from bot.features.plans.drafts.details import LINK_THEORY_ASPECT
+from bot.features.plans.drafts.facts import CrewAnswered, DraftAsked
 from bot.features.plans.drafts.handlers import APPROVAL_PERMISSION, AUTO_UPDATE_PERMISSION
 from bot.features.plans.drafts.inbounds import BRIEF_STEP
 from bot.features.plans.drafts.messages import DraftProposed

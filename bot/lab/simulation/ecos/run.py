@@ -7,7 +7,7 @@ from functools import partial
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import DeliveryId, Duration, Index, Instant, TextId
 from bot.consensus.quorum import NodeId
-from bot.features.plans.drafts.facts import LINK_THEORY_ASPECT
+from bot.features.plans.drafts.details import LINK_THEORY_ASPECT
 from bot.lab.sandbox.faults import API_END, FaultSchedule, Rates, WebhookRates
 from bot.lab.sandbox.journal import Delivered, Happened
 from bot.lab.sandbox.model.records import Issue

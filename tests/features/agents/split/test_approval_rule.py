@@ -5,17 +5,18 @@ from types import SimpleNamespace
 import pytest
 
 from bot.basics.record import replace
-from bot.basics.vocabulary import Permission, Relation
+from bot.basics.vocabulary import OPERATOR, Permission, Relation
 from bot.features.agents.proposals.facts import SPLIT_ISSUES, SPLITS, NewDependency, Split, SplitPart
 from bot.features.agents.proposals.texts import SplitMistake, SplitRefused
 from bot.features.agents.split.approval import SplitRead, approve_split, is_split_stale
 from bot.features.agents.split.rights import fetch_write_rights
 from bot.features.agents.split.rules import SplitAdvanced, decide_split_advanced
-from bot.features.plans.drafts.facts import Cited, DraftApproved
+from bot.features.plans.drafts.approved import DraftApproved
+from bot.features.plans.drafts.details import Cited
 from bot.features.plans.drafts.inbounds import DraftJudged
 from bot.features.plans.drafts.stamps import compute_item_stamp
 from bot.features.plans.drafts.table import OPEN_DRAFTS, Draft
-from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR, OPERATOR
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.draft import DraftPurpose
 from bot.record.inbound import CommentWritten, DashboardCommandSubmitted
 from bot.record.link import Link, Provenance

@@ -8,7 +8,8 @@ from bot.orchestrator.say import replies
 from bot.orchestrator.say.audience import Audience
 from bot.record.fact import Fact, ItemObserved, RepositoryObserved
 from bot.record.inbound import ItemSnapshot
-from bot.record.link import Link, LinkAddedByCommand, Provenance
+from bot.record.link import Link, Provenance
+from bot.record.link_facts import LinkAddedByCommand
 from bot.state.fold import facts
 from bot.state.model import State
 from tests.orchestrator.decider import OWNER, WAZAA
@@ -22,7 +23,7 @@ def build_dependency_chain(count: int, *, closed: bool) -> Audience:
     state, items = State(), [IssueId(WAZAA.id, nth) for nth in range(1, count + 1)]
 
     def tell(fact: Fact) -> None:
-        facts.apply_fact(state, fact, Index(1), Instant(0))
+        facts.apply_fact(fact, state, Index(1), Instant(0))
 
     tell(RepositoryObserved(WAZAA, None))
     for item in items:

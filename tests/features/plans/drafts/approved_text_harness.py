@@ -2,7 +2,7 @@
 
 from copy import replace
 
-from bot.features.plans.drafts.facts import DraftApproved
+from bot.features.plans.drafts.approved import DraftApproved
 from bot.lab.sandbox.faults import WebhookRates
 from bot.lab.sandbox.model.records import Comment
 from bot.orchestrator.runtime.limits import ReplicaLimits

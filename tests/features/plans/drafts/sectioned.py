@@ -1,7 +1,7 @@
 """A harness in which ecos maintains a section in the plan's body while people edit the text around it."""
 
 from bot.basics.vocabulary import DraftId, RepoId, TextId
-from bot.features.plans.drafts.facts import LINK_THEORY_ASPECT
+from bot.features.plans.drafts.details import LINK_THEORY_ASPECT
 from bot.features.plans.drafts.table import LINK_THEORY_SECTIONS, ApprovedSection
 from bot.lab.sandbox import acts
 from bot.record.inbound import ItemRefreshSweepDue

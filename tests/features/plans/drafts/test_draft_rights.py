@@ -4,7 +4,7 @@ import pytest
 
 from bot.basics.record import replace
 from bot.basics.vocabulary import FOREVER, Permission
-from bot.features.plans.drafts.facts import Cited, DraftEditedByPerson, ProposalSeen
+from bot.features.plans.drafts.details import Cited, DraftEditedByPerson, ProposalSeen
 from bot.features.plans.drafts.handlers import decide_approval
 from bot.features.plans.drafts.rule import decide_draft_inbound
 from bot.features.plans.drafts.table import OPEN_DRAFTS, Draft

@@ -5,7 +5,7 @@ import pytest
 from bot.commands.parser import parse_commands
 from bot.crews.brief import PlanWorkPair
 from bot.crews.port import CrewRequest, Finished, Step
-from bot.features.plans.drafts.facts import DraftApproved
+from bot.features.plans.drafts.approved import DraftApproved
 from bot.record.draft import DraftAuthorKind
 from bot.record.payload import Decided
 from bot.text.markdown.reader import parse_markdown

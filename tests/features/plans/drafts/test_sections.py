@@ -3,7 +3,7 @@
 import pytest
 
 from bot.basics.vocabulary import Duration, RepoName, Visibility
-from bot.features.plans.drafts.facts import LINK_THEORY_ASPECT, SectionEnd, SectionEnded
+from bot.features.plans.drafts.details import LINK_THEORY_ASPECT, SectionEnd, SectionEnded
 from bot.github.writes import issue_body
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultSchedule, LateWrite, Rule, TimeoutAfter

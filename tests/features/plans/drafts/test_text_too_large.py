@@ -6,7 +6,7 @@ from copy import replace
 import pytest
 
 from bot.basics.vocabulary import HOUR
-from bot.features.plans.drafts.facts import SectionEnd, SectionEnded
+from bot.features.plans.drafts.details import SectionEnd, SectionEnded
 from bot.record.inbound import ItemRefreshSweepDue
 from bot.record.payload import Done, Received
 from bot.text.section import strip_sections

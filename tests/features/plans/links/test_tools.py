@@ -5,9 +5,8 @@ import pytest
 from bot.api import link_limits
 from bot.api.arguments import StatusArguments
 from bot.basics.errors import UserMistake
-from bot.basics.vocabulary import DAY, Relation
+from bot.basics.vocabulary import DAY, OPERATOR, Relation
 from bot.features.plans.links.operations import Link
-from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.record import link as record
 from bot.state.feature_tables.claims import is_declared_by_done
 from tests.features.agents.claims.harness import AgentHarness

@@ -22,7 +22,8 @@ from bot.features.plans.rollup.layout import render_roll_up
 from bot.orchestrator.say.audience import Audience
 from bot.record.fact import Fact, ItemObserved, RepositoryObserved
 from bot.record.inbound import Actor, ItemSnapshot, RepositorySnapshot
-from bot.record.link import Link, LinkAddedByCommand, Provenance
+from bot.record.link import Link, Provenance
+from bot.record.link_facts import LinkAddedByCommand
 from bot.state.fold import facts
 from bot.state.model import State
 from bot.state.pending import WrittenAspect
@@ -44,7 +45,7 @@ class RollUpScene:
     def tell(self, *found: Fact) -> None:
         """Fold the facts into the state."""
         for fact in found:
-            facts.apply_fact(self.state, fact, Index(1), Instant(0))
+            facts.apply_fact(fact, self.state, Index(1), Instant(0))
 
     def item(
         self,

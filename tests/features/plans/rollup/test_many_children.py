@@ -16,7 +16,8 @@ from bot.record import codec
 from bot.record.action import Action, RefreshItemAspect
 from bot.record.fact import ItemObserved
 from bot.record.inbound import ItemSnapshot
-from bot.record.link import Link, LinkAddedByCommand, Provenance
+from bot.record.link import Link, Provenance
+from bot.record.link_facts import LinkAddedByCommand
 from bot.record.payload import Decided
 from tests.choice import mark_long_except
 from tests.orchestrator.decider import ANNA, PLAN, WAZAA, Decider

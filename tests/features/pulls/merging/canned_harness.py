@@ -12,7 +12,8 @@ from bot.github.port import GitHubAnswer
 from bot.github.shared_reads import SharedReads, run_in_turn
 from bot.orchestrator.say.audience import Audience
 from bot.record.fact import ItemObserved, RepositoryObserved
-from bot.record.link import Link, LinkAddedByCommand, Provenance
+from bot.record.link import Link, Provenance
+from bot.record.link_facts import LinkAddedByCommand
 from bot.record.observed import AppIdentitySeen
 from bot.record.policy import Policy
 from bot.record.snapshots import ItemSnapshot, RepositorySnapshot
@@ -95,7 +96,7 @@ class CannedDesk:
         self.put(MERGE_REQUESTS, SITE, self.request)
 
     def tell(self, fact):
-        apply_fact(self.state, fact, 1, NOW)
+        apply_fact(fact, self.state, 1, NOW)
 
     def put(self, table, key, row):
         table.put(self.state, key, row, 1)

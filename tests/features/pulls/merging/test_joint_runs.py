@@ -148,7 +148,7 @@ def make_retest_due(harness, pull):
     """Have ``pull`` tested again, which is the one kind of repair that stops no merge."""
     state = harness.state
     noted = build_retest_request(harness.get_item_id(pull), "1", state, harness.now)
-    apply_fact(state, noted, state.applied_index, harness.now)
+    apply_fact(noted, state, state.applied_index, harness.now)
 
 
 @pytest.mark.guard

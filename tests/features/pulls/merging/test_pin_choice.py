@@ -178,7 +178,7 @@ def test_pages_name_no_package_or_file_to_a_viewer_who_may_not_read_the_library(
     desk = make_tried_plan()
     library = desk.state.repositories[desk.get_item_id(FIRST).repo]
     private = RepositoryObserved(replace(library.snapshot, visibility=Visibility.PRIVATE), library.installation)
-    apply_fact(desk.state, private, 1, NOW)
+    apply_fact(private, desk.state, 1, NOW)
     dashboard = Dashboard(replace(SETTINGS, open=access), build_dashboard_parts(desk), b"key")
     stranger = Visitor(desk, dashboard=dashboard)
     assert not re.search("leftpad|Dockerfile", str(stranger.json(locate("review", desk))))
@@ -186,7 +186,7 @@ def test_pages_name_no_package_or_file_to_a_viewer_who_may_not_read_the_library(
     pull = desk.get_item_id(SECOND)
     desk.do(acts.MergePull, SECOND)
     desk.settle()
-    apply_fact(desk.state, private, 1, NOW)
+    apply_fact(private, desk.state, 1, NOW)
     moved = CommitResult(NEW, "base", "coder", stale_files=("Dockerfile",))
     PULL_TESTS.put(desk.state, pull, PullTests((*PULL_TESTS.of(desk.state)[pull].results, moved)), 1)
     assert "Dockerfile" not in stranger.html(locate("merge", desk))

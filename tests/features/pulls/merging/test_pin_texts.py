@@ -12,7 +12,7 @@ from bot.features.oversight.review.builder import describe_review
 from bot.features.pulls.merging.pins.pin_texts import announce_pins, describe_pin_stage
 from bot.features.pulls.merging.pins.rehearsal_texts import PinReader, list_pin_side_effects
 from bot.features.pulls.merging.predicting.listing import MergeListing
-from bot.features.pulls.merging.replies import MESSAGE_RENDERERS, MergeAccepted, MergeFinished
+from bot.features.pulls.merging.replies import MergeAccepted, MergeFinished
 from bot.features.pulls.merging.request.pin_choice import decide_pins
 from bot.features.pulls.merging.tools.service import describe_merge
 from bot.record.fact import RepositoryObserved
@@ -61,7 +61,7 @@ def plan(desk, rehearsal, **more):
 
 def render_comment(desk, message):
     audience = replace(desk.audience, where=desk.state.repositories[SITE.repo].snapshot)
-    return next(row for row in MESSAGE_RENDERERS if row.message is type(message)).text(message, audience)
+    return message.render(audience)
 
 
 @pytest.mark.parametrize(("rehearsal", "more", "words"), **list_rows(FATES))

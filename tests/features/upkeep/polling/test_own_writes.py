@@ -7,7 +7,7 @@ from copy import replace
 import pytest
 
 from bot.basics.vocabulary import HOUR, CommentId, Duration, Index, Permission
-from bot.features.plans.drafts.facts import DraftApproved
+from bot.features.plans.drafts.approved import DraftApproved
 from bot.github.own.journal import SCHEMA
 from bot.github.own.seal import append_seal
 from bot.github.port import Call

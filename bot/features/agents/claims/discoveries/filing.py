@@ -14,14 +14,13 @@ from bot.github.writes.new_issue import IssueFiled, NewIssue, close_duplicate_is
 from bot.github.writes.task import WriteTask
 from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.log_text import LogDescription
 from bot.record.action import Action
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, Provenance
+from bot.record.log_text import LogFormatter
 from bot.record.payload import Done
 from bot.state import graph
 from bot.state.feature_tables.claims import ClaimHolder
-from bot.state.fold.facts import FactFold
 from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import Declaration, State
 from bot.state.pending import PendingAction
@@ -68,6 +67,13 @@ class IssueDiscovered(Fact):
 
     by: ClaimHolder
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        times = (*FILING_TIMES.of(branch).get(self.by.agent, ()), now)
+        FILING_TIMES.put(branch, self.by.agent, times[-MAX_FILED_ISSUES_PER_DAY:], index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{self.by} discovered an issue"
+
 
 @kind("file-issue")
 class FileIssue(Action):
@@ -99,11 +105,6 @@ def count_remaining_filings(holder: ClaimHolder, state: State, now: Instant) -> 
 def build_file_issue_action(call: WorkCalled) -> FileIssue:
     assert call.title is not None
     return FileIssue(call.item, call.by, call.title, call.text, call.placement)
-
-
-def _fold_issue_discovered(branch: State, fact: IssueDiscovered, index: Index, now: Instant) -> None:
-    times = (*FILING_TIMES.of(branch).get(fact.by.agent, ()), now)
-    FILING_TIMES.put(branch, fact.by.agent, times[-MAX_FILED_ISSUES_PER_DAY:], index)
 
 
 def _record_links_of_filed_issue(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
@@ -185,12 +186,7 @@ def _digest_call(call: WorkCalled | FileIssue, title: str, body: str) -> str:
     return hash_text(f"{call.by.agent} {call.item.repo}/{call.item.number} {placement}\n{title}\n{body}")
 
 
-FOLD = FactFold(IssueDiscovered, _fold_issue_discovered)
 RECEIPT = ReceiptHandler(FileIssue, _record_links_of_filed_issue)
-LOG_DESCRIPTIONS = (
-    LogDescription(IssueDiscovered, lambda fact, log: f"{fact.by} discovered an issue"),
-    LogDescription(IssueFiled, lambda ended, log: f"as #{ended.number}"),
-)
 WRITE_KIND = WriteKind(
     action=FileIssue,
     target=make_item_target("discovered"),

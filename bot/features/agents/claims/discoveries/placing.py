@@ -6,18 +6,18 @@ others.
 
 from collections.abc import Iterator
 
-from bot.basics.vocabulary import IssueId
+from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.features.agents.claims.discoveries.filing import PENDING_LINKS
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
-from bot.record.link import Link, LinkAddedByCommand, Origin
+from bot.record.link import Link, Origin
+from bot.record.link_facts import LinkAddedByCommand
+from bot.record.log_text import LogFormatter
 from bot.record.payload import Received
-from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State
 
@@ -28,12 +28,21 @@ class PlacingDue(FeatureInbound):
 
     item: IssueId
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"the new {log.format_item(self.item)} needs its links"
+
 
 @kind("issue-placed")
 class IssuePlaced(Fact):
     """The fact that the newly filed issue ``item`` has got its links."""
 
     item: IssueId
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        PENDING_LINKS.drop(branch, self.item, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the new {log.format_item(self.item)} has its links"
 
 
 def declare_pending_links(inbound: Inbound, situation: Situation) -> Decision:
@@ -86,9 +95,4 @@ class PlacingWatcher(FeatureWorker):
         return sorted(item for item in pending if item not in waiting)
 
 
-FOLD = FactFold(IssuePlaced, lambda branch, fact, index, now: PENDING_LINKS.drop(branch, fact.item, index))
 NEEDS = DecisionNeeds(_list_read_keys)
-LOG_DESCRIPTIONS = (
-    LogDescription(PlacingDue, lambda due, log: f"the new {log.format_item(due.item)} needs its links"),
-    LogDescription(IssuePlaced, lambda fact, log: f"the new {log.format_item(fact.item)} has its links"),
-)

@@ -17,13 +17,13 @@ from bot.github.writes.marker import find_marker
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription
 from bot.orchestrator.sync.own_issue_finder import OwnIssueFinder
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
-from bot.record.link import LinkAddedByCommand, Origin, Provenance
+from bot.record.link import Origin, Provenance
+from bot.record.link_facts import LinkAddedByCommand
+from bot.record.log_text import LogFormatter
 from bot.record.payload import Received
-from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
@@ -38,6 +38,9 @@ class DiscoveryFound(FeatureInbound):
     marker: str
     """The marker of the action that filed the issue."""
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"{log.format_item(self.item)} says that an agent discovered it"
+
 
 @kind("discovery-recognised")
 class DiscoveryRecognised(Fact):
@@ -45,6 +48,12 @@ class DiscoveryRecognised(Fact):
 
     item: IssueId
     discovery: FilingIdentity
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        DISCOVERED_ISSUES.put(branch, self.item, self.discovery, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{log.format_item(self.item)} has its links again"
 
 
 class DiscoveryFinder(OwnIssueFinder[DiscoveryFound]):
@@ -113,15 +122,4 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
         yield from map(make_item_key, filter(None, (inbound.mark.item, inbound.mark.plan)))
 
 
-def _fold_discovery_recognised(branch: State, fact: DiscoveryRecognised, index: Index, now: Instant) -> None:
-    DISCOVERED_ISSUES.put(branch, fact.item, fact.discovery, index)
-
-
-FOLD = FactFold(DiscoveryRecognised, _fold_discovery_recognised)
 NEEDS = DecisionNeeds(_list_read_keys)
-LOG_DESCRIPTIONS = (
-    LogDescription(
-        DiscoveryFound, lambda inbound, log: f"{log.format_item(inbound.item)} says that an agent discovered it"
-    ),
-    LogDescription(DiscoveryRecognised, lambda fact, log: f"{log.format_item(fact.item)} has its links again"),
-)

@@ -19,7 +19,8 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Reply
 from bot.record.fact import Fact, TerminalCommandAnswered
 from bot.record.inbound import Inbound
-from bot.record.link import Link, LinkAddedByCommand, Origin
+from bot.record.link import Link, Origin
+from bot.record.link_facts import LinkAddedByCommand
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.state.feature_tables.batches import BATCH_ISSUES, find_pull_of_script
 from bot.state.feature_tables.claims import find_closing_items

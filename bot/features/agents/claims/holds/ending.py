@@ -18,11 +18,11 @@ from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePrior
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.log_text import LogDescription
 from bot.record.action import Action
 from bot.record.detail import Details, WriteOutcomeDetail
 from bot.record.inbound import Inbound
 from bot.record.kind import kind
+from bot.record.log_text import LogFormatter
 from bot.state.feature_tables.holds import QUESTIONS, find_open_question
 
 
@@ -42,6 +42,9 @@ class QuestionEnded(WriteOutcomeDetail):
 
     was: str
     """The digest of the comment's text before the edit."""
+
+    def describe(self, log: LogFormatter) -> str:
+        return "it no longer asks for an answer"
 
 
 def list_question_end_edits(inbound: Inbound, situation: Situation, changes: DecisionChanges) -> Iterator[Action]:
@@ -93,4 +96,3 @@ WRITE_KIND = WriteKind(
     describe=lambda action, log: f"say that the hold of {log.format_item(action.item)} has ended",
     render=_attach_hold_ended_text,
 )
-LOG_DESCRIPTIONS = (LogDescription(QuestionEnded, lambda *_: "it no longer asks for an answer"),)

@@ -2,9 +2,10 @@
 
 from bot.basics.vocabulary import IssueId, TextId
 from bot.features.agents.claims import hold_facts as facts
-from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.log_text import LogDescription, LogFormatter
+from bot.features.agents.claims.hold_facts import AnswerPosted, CycleRefused, FinishPosted, QuestionPosted
+from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.mention import find_login_to_mention
+from bot.orchestrator.say.replies import render_message
 from bot.state.feature_tables.claims import TERMINAL_HOLDER, ClaimHolder
 from bot.state.feature_tables.holds import QUESTIONS
 from bot.state.feature_tables.repairs import is_persons_pull
@@ -35,7 +36,8 @@ def _list_notified_logins(message: facts.QuestionPosted, item: IssueId | None, s
     return [*{login.casefold(): login for login in logins}.values()]
 
 
-def _render_question(message: facts.QuestionPosted, audience: Audience) -> str:
+@render_message.register
+def _render_question(message: QuestionPosted, audience: Audience) -> str:
     state = audience.state
     item = next((item for item, asked in QUESTIONS.of(state).items() if asked[-1].text == message.text), None)
     is_script = item is not None and find_script(item, state) == message.by.agent
@@ -49,69 +51,22 @@ def _render_question(message: facts.QuestionPosted, audience: Audience) -> str:
     )
 
 
-def _render_answer(message: facts.AnswerPosted, audience: Audience) -> str:
+@render_message.register
+def _render_answer(message: AnswerPosted, audience: Audience) -> str:
     return TEXTS[audience.language].answer(
         login=message.login, on_terminal=message.on_terminal, quote=_render_quote(message.text, audience)
     )
 
 
-def _render_finish_comment(message: facts.FinishPosted, audience: Audience) -> str:
+@render_message.register
+def _render_finish_comment(message: FinishPosted, audience: Audience) -> str:
     holder_name = _render_holder_name(message.by, audience)
     quote = _render_quote(message.how, audience)
     return TEXTS[audience.language].finished(who=holder_name, quote=quote)
 
 
-def _render_cycle_refusal(message: facts.CycleRefused, audience: Audience) -> str:
+@render_message.register
+def _render_cycle_refusal(message: CycleRefused, audience: Audience) -> str:
     item = audience.render_item_link(message.item)
     blocker = audience.render_item_link(message.blocker)
     return TEXTS[audience.language].cycle(item=item, blocker=blocker)
-
-
-def _describe_question(question: facts.AskCalled | facts.QuestionAsked, log: LogFormatter) -> str:
-    verb = "proposed to drop" if question.not_planned else "asked about"
-    return f"{question.by} {verb} {log.format_item(question.item)}: {log.quote_text(question.text)}"
-
-
-def _describe_question_answered(fact: facts.QuestionAnswered, log: LogFormatter) -> str:
-    if fact.answer is None:
-        return f"the question about {log.format_item(fact.item)} is open again"
-    return f"{fact.answer.login} answered the question about {log.format_item(fact.item)}"
-
-
-MESSAGE_RENDERERS = (
-    MessageRenderer(facts.QuestionPosted, _render_question),
-    MessageRenderer(facts.AnswerPosted, _render_answer),
-    MessageRenderer(facts.FinishPosted, _render_finish_comment),
-    MessageRenderer(facts.CycleRefused, _render_cycle_refusal),
-)
-LOG_DESCRIPTIONS = (
-    LogDescription(
-        facts.BlockCalled,
-        lambda call, log: (
-            f"{call.by} called block: {log.format_item(call.item)} waits for {log.format_item(call.blocker)}"
-        ),
-    ),
-    LogDescription(facts.StopLifted, lambda fact, log: f"runners may take {log.format_item(fact.item)} again"),
-    LogDescription(facts.AskCalled, _describe_question),
-    LogDescription(
-        facts.AnswerSubmitted,
-        lambda form, log: (
-            f"on the {'terminal' if form.on_terminal else 'dashboard'}, "
-            f"{form.by.login} wrote an answer about {log.format_item(form.item)}"
-        ),
-    ),
-    LogDescription(
-        facts.NoChangeConfirmed,
-        lambda form, log: f"{form.by.login} confirmed that {log.format_item(form.item)} needs no change",
-    ),
-    LogDescription(facts.QuestionAsked, _describe_question),
-    LogDescription(
-        facts.QuestionRecognised,
-        lambda fact, log: f"comment {fact.comment} is ecos's question about {log.format_item(fact.item)}",
-    ),
-    LogDescription(facts.QuestionAnswered, _describe_question_answered),
-    LogDescription(
-        facts.QuestionSettled,
-        lambda fact, log: f"the question about {log.format_item(fact.item)} needs no answer any more",
-    ),
-)

@@ -4,13 +4,12 @@ from collections.abc import Iterable, Iterator
 
 from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId, ItemState
-from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS, GIVEN_BACK_BY, list_issues_closed_by
 from bot.state.feature_tables.repairs import MERGED_PULL_MAKERS, REPAIRS, RepairState, Request, get_repair_state
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 
 
@@ -20,6 +19,9 @@ class ConflictSeen(FeatureInbound):
 
     item: IssueId
     commit: str
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{log.format_item(self.item)} has conflicts"
 
 
 @kind("recount-due")
@@ -31,6 +33,9 @@ class RecountDue(FeatureInbound):
 
     item: IssueId
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"the repairs of {log.format_item(self.item)} are counted again"
+
 
 @kind("turns-recounted")
 class RepairsRecounted(Fact, rename={"repairs": "turns"}):
@@ -38,6 +43,13 @@ class RepairsRecounted(Fact, rename={"repairs": "turns"}):
 
     item: IssueId
     repairs: int
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if agent_run := AGENT_RUNS.of(branch).get(self.item):
+            AGENT_RUNS.put(branch, self.item, agent_run.recount_repairs(self.repairs), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"failed repairs of {log.format_item(self.item)}: {self.repairs}"
 
 
 @kind("repair-noted")
@@ -48,6 +60,27 @@ class RepairNoted(Fact):
     repair: RepairState | None
     """The new record, or ``None`` once the pull request is closed."""
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if self.repair is None:
+            _keep_maker_if_merged(branch, self.item, index)
+            REPAIRS.drop(branch, self.item, index)
+            return
+        earlier_keys = {request.key for request in get_repair_state(self.item, branch).requests}
+        requests = tuple(_separate_shared_keys(self.repair.requests))
+        REPAIRS.put(branch, self.item, replace(self.repair, requests=requests), index)
+        if any(request.key not in earlier_keys for request in requests):
+            _offer_to_all_agents_again(branch, self.item)
+
+    def describe(self, log: LogFormatter) -> str:
+        name = log.format_item(self.item)
+        repair = self.repair
+        if repair is None:
+            return f"{name} gets no more repairs"
+        return (
+            f"{name} is the work of {repair.maker or 'no agent'}; "
+            f"requests for changes: {len(repair.requests)}, repairs: {repair.attempts}"
+        )
+
 
 @kind("repair-begun")
 class RepairBegun(Fact):
@@ -56,17 +89,12 @@ class RepairBegun(Fact):
     item: IssueId
     pull: IssueId
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if claim := CLAIMS.of(branch).get(self.item):
+            CLAIMS.put(branch, self.item, replace(claim, pull=self.pull), index)
 
-def _fold_repair_noted(branch: State, fact: RepairNoted, index: Index, now: Instant) -> None:
-    if fact.repair is None:
-        _keep_maker_if_merged(branch, fact.item, index)
-        REPAIRS.drop(branch, fact.item, index)
-        return
-    earlier_keys = {request.key for request in get_repair_state(fact.item, branch).requests}
-    requests = tuple(_separate_shared_keys(fact.repair.requests))
-    REPAIRS.put(branch, fact.item, replace(fact.repair, requests=requests), index)
-    if any(request.key not in earlier_keys for request in requests):
-        _offer_to_all_agents_again(branch, fact.item)
+    def describe(self, log: LogFormatter) -> str:
+        return f"the claim of {log.format_item(self.item)} is to repair {log.format_item(self.pull)}"
 
 
 def _separate_shared_keys(requests: Iterable[Request]) -> Iterator[Request]:
@@ -95,43 +123,3 @@ def _offer_to_all_agents_again(branch: State, pull: IssueId) -> None:
     for item in list_issues_closed_by(pull, branch):
         if item in GIVEN_BACK_BY.of(branch):
             GIVEN_BACK_BY.put(branch, item, (), None)
-
-
-def _fold_repair_begun(branch: State, fact: RepairBegun, index: Index, now: Instant) -> None:
-    if claim := CLAIMS.of(branch).get(fact.item):
-        CLAIMS.put(branch, fact.item, replace(claim, pull=fact.pull), index)
-
-
-def _fold_repairs_recounted(branch: State, fact: RepairsRecounted, index: Index, now: Instant) -> None:
-    if agent_run := AGENT_RUNS.of(branch).get(fact.item):
-        AGENT_RUNS.put(branch, fact.item, agent_run.recount_repairs(fact.repairs), index)
-
-
-def _describe_repair_noted(fact: RepairNoted, log: LogFormatter) -> str:
-    name = log.format_item(fact.item)
-    repair = fact.repair
-    if repair is None:
-        return f"{name} gets no more repairs"
-    return (
-        f"{name} is the work of {repair.maker or 'no agent'}; "
-        f"requests for changes: {len(repair.requests)}, repairs: {repair.attempts}"
-    )
-
-
-FOLDS = (
-    FactFold(RepairNoted, _fold_repair_noted),
-    FactFold(RepairBegun, _fold_repair_begun),
-    FactFold(RepairsRecounted, _fold_repairs_recounted),
-)
-LOG_DESCRIPTIONS = (
-    LogDescription(ConflictSeen, lambda conflict, log: f"{log.format_item(conflict.item)} has conflicts"),
-    LogDescription(RepairNoted, _describe_repair_noted),
-    LogDescription(RecountDue, lambda due, log: f"the repairs of {log.format_item(due.item)} are counted again"),
-    LogDescription(
-        RepairsRecounted, lambda fact, log: f"failed repairs of {log.format_item(fact.item)}: {fact.repairs}"
-    ),
-    LogDescription(
-        RepairBegun,
-        lambda fact, log: f"the claim of {log.format_item(fact.item)} is to repair {log.format_item(fact.pull)}",
-    ),
-)

@@ -2,9 +2,9 @@
 
 from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId
-from bot.orchestrator.say.log_text import LogDescription
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.state.feature_tables.accounts import (
     PROFILE_ACCOUNTS,
     PROFILES_PLACEHOLDER_ITEM,
@@ -18,7 +18,6 @@ from bot.state.feature_tables.accounts import (
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.bookings import AttemptBooking, Charge, JobBooking, LimitSettings, Usage
 from bot.state.feature_tables.planning_usage import PlanningUsage, add_planning_usage
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 
 
@@ -36,6 +35,9 @@ class ReviewStartCalled(FeatureInbound):
     time: int
     cost: int | None
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"a runner asked to let {self.reviewer} review {log.format_item(self.item)}"
+
 
 @kind("review-use-called")
 class ReviewUseCalled(FeatureInbound):
@@ -49,6 +51,9 @@ class ReviewUseCalled(FeatureInbound):
     cost: int | None
     has_ended: bool
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"the review of {log.format_item(self.item)} has taken {self.time // 1000} s"
+
 
 @kind("review-booked")
 class ReviewBooked(Fact):
@@ -57,6 +62,12 @@ class ReviewBooked(Fact):
     item: IssueId
     profile: str
     booking: AttemptBooking
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        store_attempt_booking(branch, self.profile, self.booking, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the review of {log.format_item(self.item)} runs"
 
 
 @kind("review-charged")
@@ -68,6 +79,31 @@ class ReviewCharged(Fact):
     token: Index
     charge: Charge
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        charge = self.charge
+        use = charge.review_usage
+        if booking := find_booking(self.profile, self.token, branch):
+            if charge.profile == self.profile:
+                # Else the review would count twice until the next heartbeat, and could stop other attempts.
+                booking = replace(
+                    booking,
+                    most_time=booking.most_time and max(0, booking.most_time - use.time),
+                    most_cost=booking.most_cost and max(0, booking.most_cost - use.cost),
+                    earlier_cost=booking.largest_allowance,
+                )
+            store_attempt_booking(branch, self.profile, replace(booking, review=None), index)
+        charge_profile(branch, charge.profile, use, index, now)
+        if run := AGENT_RUNS.of(branch).get(self.item):
+            attempts = tuple(
+                replace(attempt, reviews=(*attempt.reviews, charge)) if attempt.token == self.token else attempt
+                for attempt in run.attempts
+            )
+            run = replace(run, attempts=attempts, total=run.total + use, used=run.used + use)
+            AGENT_RUNS.put(branch, self.item, run, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the review of {log.format_item(self.item)} is charged to {self.charge.profile}"
+
 
 @kind("reviewer-limits-declared")
 class ReviewerLimitsDeclared(Fact):
@@ -75,6 +111,13 @@ class ReviewerLimitsDeclared(Fact):
 
     profile: str
     declared: LimitSettings
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        account = replace(get_profile_account(self.profile, branch), declared=self.declared)
+        PROFILE_ACCOUNTS.put(branch, self.profile, account, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the file of {self.profile} has new limits"
 
 
 @kind("reading-start-called")
@@ -87,6 +130,9 @@ class JobStartCalled(FeatureInbound):
     item: IssueId = PROFILES_PLACEHOLDER_ITEM
     split_plan: IssueId | None = None
     """The plan that the agent is to split into issues."""
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"a runner asked to let {self.profile} do a job"
 
 
 @kind("reading-use-called")
@@ -103,12 +149,21 @@ class JobUseCalled(FeatureInbound):
     is_lost: bool = False
     """Whether the bot ends the job for a runner that has disappeared."""
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"{self.profile} has worked on a job for {self.time // 1000} s"
+
 
 @kind("job-booked")
 class JobBooked(Fact):
     """The agent of a job has begun, or has reported its use."""
 
     booking: JobBooking
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        store_job_booking(branch, self.booking, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{self.booking.use.profile} works on a job"
 
 
 @kind("job-charged")
@@ -124,75 +179,13 @@ class JobCharged(Fact):
             return self.charge.review_usage
         return Usage(attempts=int(self.charge.time > 0), time=self.charge.time, cost=self.charge.cost or 0)
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        remove_job_booking(branch, self.booking, index)
+        charge_profile(branch, self.booking.use.profile, self.usage, index, now)
+        if plan := self.booking.split_plan:
+            charge = self.charge
+            usage = PlanningUsage(time=charge.time, cost=charge.cost or 0, is_estimated=charge.estimated)
+            add_planning_usage(branch, plan, usage)
 
-def _fold_limits_declared(branch: State, fact: ReviewerLimitsDeclared, index: Index, now: Instant) -> None:
-    account = replace(get_profile_account(fact.profile, branch), declared=fact.declared)
-    PROFILE_ACCOUNTS.put(branch, fact.profile, account, index)
-
-
-def _fold_review_booked(branch: State, fact: ReviewBooked, index: Index, now: Instant) -> None:
-    store_attempt_booking(branch, fact.profile, fact.booking, index)
-
-
-def _fold_review_charged(branch: State, fact: ReviewCharged, index: Index, now: Instant) -> None:
-    charge = fact.charge
-    use = charge.review_usage
-    if booking := find_booking(fact.profile, fact.token, branch):
-        if charge.profile == fact.profile:
-            # Else the review would count twice until the next heartbeat, and could stop other attempts.
-            booking = replace(
-                booking,
-                most_time=booking.most_time and max(0, booking.most_time - use.time),
-                most_cost=booking.most_cost and max(0, booking.most_cost - use.cost),
-                earlier_cost=booking.largest_allowance,
-            )
-        store_attempt_booking(branch, fact.profile, replace(booking, review=None), index)
-    charge_profile(branch, charge.profile, use, index, now)
-    if run := AGENT_RUNS.of(branch).get(fact.item):
-        attempts = tuple(
-            replace(attempt, reviews=(*attempt.reviews, charge)) if attempt.token == fact.token else attempt
-            for attempt in run.attempts
-        )
-        run = replace(run, attempts=attempts, total=run.total + use, used=run.used + use)
-        AGENT_RUNS.put(branch, fact.item, run, index)
-
-
-def _fold_job_booked(branch: State, fact: JobBooked, index: Index, now: Instant) -> None:
-    store_job_booking(branch, fact.booking, index)
-
-
-def _fold_job_charged(branch: State, fact: JobCharged, index: Index, now: Instant) -> None:
-    remove_job_booking(branch, fact.booking, index)
-    charge_profile(branch, fact.booking.use.profile, fact.usage, index, now)
-    if plan := fact.booking.split_plan:
-        charge = fact.charge
-        usage = PlanningUsage(time=charge.time, cost=charge.cost or 0, is_estimated=charge.estimated)
-        add_planning_usage(branch, plan, usage)
-
-
-FOLDS = (
-    FactFold(JobBooked, _fold_job_booked),
-    FactFold(JobCharged, _fold_job_charged),
-    FactFold(ReviewerLimitsDeclared, _fold_limits_declared),
-    FactFold(ReviewBooked, _fold_review_booked),
-    FactFold(ReviewCharged, _fold_review_charged),
-)
-LOG_DESCRIPTIONS = (
-    LogDescription(JobStartCalled, lambda call, log: f"a runner asked to let {call.profile} do a job"),
-    LogDescription(JobUseCalled, lambda call, log: f"{call.profile} has worked on a job for {call.time // 1000} s"),
-    LogDescription(JobBooked, lambda fact, log: f"{fact.booking.use.profile} works on a job"),
-    LogDescription(JobCharged, lambda fact, log: f"a job is charged to {fact.charge.profile}"),
-    LogDescription(ReviewerLimitsDeclared, lambda fact, log: f"the file of {fact.profile} has new limits"),
-    LogDescription(
-        ReviewStartCalled,
-        lambda call, log: f"a runner asked to let {call.reviewer} review {log.format_item(call.item)}",
-    ),
-    LogDescription(
-        ReviewUseCalled, lambda call, log: f"the review of {log.format_item(call.item)} has taken {call.time // 1000} s"
-    ),
-    LogDescription(ReviewBooked, lambda fact, log: f"the review of {log.format_item(fact.item)} runs"),
-    LogDescription(
-        ReviewCharged,
-        lambda fact, log: f"the review of {log.format_item(fact.item)} is charged to {fact.charge.profile}",
-    ),
-)
+    def describe(self, log: LogFormatter) -> str:
+        return f"a job is charged to {self.charge.profile}"

@@ -2,25 +2,22 @@
 
 from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId
-from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.claims import find_closing_items, list_issues_closed_by
 from bot.state.feature_tables.consent import (
-    NOTED_REQUESTS,
     REQUEST_WAITS,
     WORK_CONSENTS,
     Consent,
     ConsentGiven,
-    RequestKind,
-    RequestNoted,
     RequestWait,
     WorkRequest,
     move_to_end_of_second,
 )
 from bot.state.feature_tables.repairs import is_agent_pull
-from bot.state.fold.facts import FactFold
+from bot.state.fold.facts import apply_fact
 from bot.state.model import State
 from bot.work.requests import find_order_of_round
 from bot.work.runnable import list_issues_to_run
@@ -36,6 +33,9 @@ class ConsentCalled(FeatureInbound):
     parts: tuple[IssueId, ...] = ()
     is_for_tests: bool = False
 
+    def describe(self, log: LogFormatter) -> str:
+        return ConsentGiven(self.item, self.by, is_for_tests=self.is_for_tests).describe(log)
+
 
 @kind("requests-seen")
 class RequestsSeen(FeatureInbound):
@@ -43,6 +43,9 @@ class RequestsSeen(FeatureInbound):
 
     item: IssueId
     requests: tuple[WorkRequest, ...]
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"ecos read who has changed {log.format_item(self.item)}"
 
 
 @kind("request-wait-seen")
@@ -52,6 +55,9 @@ class RequestWaitSeen(FeatureInbound):
     item: IssueId
     wait: RequestWait
 
+    def describe(self, log: LogFormatter) -> str:
+        return _describe_wait(self, log)
+
 
 @kind("request-wait-changed")
 class RequestWaitChanged(Fact):
@@ -60,13 +66,20 @@ class RequestWaitChanged(Fact):
     item: IssueId
     wait: RequestWait
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        REQUEST_WAITS.put(branch, self.item, self.wait, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return _describe_wait(self, log)
+
 
 def build_consent_call(item: IssueId, by: Actor, work: WorkModel) -> ConsentCalled:
     """Build the call by which ``by`` allows work on ``item`` as ecos has read it, and on the issues of a plan."""
     return ConsentCalled(item, by, tuple(issue for issue in list_issues_to_run(item, work) if issue != item))
 
 
-def _fold_consent(branch: State, fact: ConsentGiven, index: Index, now: Instant) -> None:
+@apply_fact.register
+def _fold_consent(fact: ConsentGiven, branch: State, index: Index, now: Instant) -> None:
     for item in (fact.item, *(() if fact.is_for_tests else _list_same_work(fact.item, branch))):
         if item not in branch.items:
             continue
@@ -111,47 +124,6 @@ def _store_consent(branch: State, item: IssueId, consent: Consent, index: Index)
     WORK_CONSENTS.put(branch, item, (*kept, consent), index)
 
 
-def _fold_request(branch: State, fact: RequestNoted, index: Index, now: Instant) -> None:
-    request = fact.request
-    kept = []
-    for earlier in NOTED_REQUESTS.of(branch).get(fact.item, ()):
-        # A label is there, and work goes on, because of whoever has asked for that last.
-        is_by_same = earlier.by.id == request.by.id or request.kind in (RequestKind.START, RequestKind.RESUME)
-        if (earlier.kind, earlier.item) != (request.kind, request.item) or not is_by_same:
-            kept.append(earlier)
-        elif earlier.at > request.at and earlier.head == request.head:
-            request = earlier
-    NOTED_REQUESTS.put(branch, fact.item, (*kept, request), index)
-
-
-def _fold_wait(branch: State, fact: RequestWaitChanged, index: Index, now: Instant) -> None:
-    REQUEST_WAITS.put(branch, fact.item, fact.wait, index)
-
-
-def _describe_consent(given: ConsentCalled | ConsentGiven, log: LogFormatter) -> str:
-    return f"{given.by.login} allowed {'tests' if given.is_for_tests else 'work'} on {log.format_item(given.item)}"
-
-
-def _describe_request(fact: RequestNoted, log: LogFormatter) -> str:
-    person = fact.request.by.login or "an unknown account"
-    return f"work on {log.format_item(fact.item)} involves a request of {person}: {fact.request.kind}"
-
-
 def _describe_wait(change: RequestWaitSeen | RequestWaitChanged, log: LogFormatter) -> str:
     verb = "no longer waits" if change.wait.is_over else "waits"
     return f"{log.format_item(change.item)} {verb} for a person for whom {change.wait.profile} works"
-
-
-FOLDS = (
-    FactFold(ConsentGiven, _fold_consent),
-    FactFold(RequestNoted, _fold_request),
-    FactFold(RequestWaitChanged, _fold_wait),
-)
-LOG_DESCRIPTIONS = (
-    LogDescription(ConsentCalled, _describe_consent),
-    LogDescription(ConsentGiven, _describe_consent),
-    LogDescription(RequestsSeen, lambda seen, log: f"ecos read who has changed {log.format_item(seen.item)}"),
-    LogDescription(RequestNoted, _describe_request),
-    LogDescription(RequestWaitSeen, _describe_wait),
-    LogDescription(RequestWaitChanged, _describe_wait),
-)

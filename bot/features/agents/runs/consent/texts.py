@@ -1,7 +1,7 @@
 """Says whom a request waits for and how to allow it, in the same sentences for every view."""
 
 from bot.basics.vocabulary import IssueId, Language
-from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.audience import Audience
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.state.feature_tables.consent import RequestWait
@@ -16,6 +16,13 @@ class RequestWaitAnnounced(Message):
     """The comment that says whom a request waits for."""
 
     wait: RequestWait
+
+    def render(self, audience: Audience) -> str:
+        language = audience.language
+        return TEXTS[language].announced(
+            people=_name_people(self.wait, language, has_mentions=True),
+            what=_describe_request(self.wait, "", language),
+        )
 
 
 def explain_request_wait(item: IssueId, wait: RequestWait, audience: Audience, language: Language) -> Markdown:
@@ -40,14 +47,3 @@ def _name_people(wait: RequestWait, language: Language, *, has_mentions: bool) -
 
 def _describe_request(wait: RequestWait, place: str, language: Language) -> Markdown:
     return TEXTS[language].request(kind=wait.kind.value, login=wait.by.login, place=place)
-
-
-def _render_announcement(message: RequestWaitAnnounced, audience: Audience) -> str:
-    language = audience.language
-    return TEXTS[language].announced(
-        people=_name_people(message.wait, language, has_mentions=True),
-        what=_describe_request(message.wait, "", language),
-    )
-
-
-MESSAGE_RENDERER = MessageRenderer(RequestWaitAnnounced, _render_announcement)

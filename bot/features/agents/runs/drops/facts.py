@@ -4,16 +4,15 @@ from enum import StrEnum
 
 from bot.basics.record import Record
 from bot.basics.vocabulary import Index, Instant, IssueId, ItemState, RepoId
-from bot.orchestrator.say.log_text import LogDescription
 from bot.record.detail import FeatureDetail
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.drops import DROPPED_BASES, DROPS, DropStage, IssueDrop, is_reverted
 from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.pull_tests import CommitResult
 from bot.state.feature_tables.reverts import RESTORED_ISSUES
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 
 
@@ -84,6 +83,9 @@ class DropCalled(FeatureInbound):
     by: Actor
     effects: DropEffects
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"{self.by.login} dropped {log.format_item(self.item)}"
+
 
 @kind("revert-called")
 class RevertCalled(FeatureInbound):
@@ -97,6 +99,9 @@ class RevertCalled(FeatureInbound):
     result: CommitResult | None = None
     needs_repair: bool = False
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"a runner tried to revert {log.format_item(self.item)}"
+
 
 @kind("drop-changed")
 class DropChanged(Fact):
@@ -104,6 +109,17 @@ class DropChanged(Fact):
 
     item: IssueId
     drop: IssueDrop | None
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if self.drop:
+            DROPS.put(branch, self.item, self.drop, index)
+        else:
+            if is_reverted(self.item, branch) and has_state(self.item, ItemState.CLOSED, branch):
+                RESTORED_ISSUES.put(branch, self.item, now, None)
+            DROPS.drop(branch, self.item, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the drop of {log.format_item(self.item)}: {self.drop.stage if self.drop else 'reopened or restored'}"
 
 
 @kind("basis-dropped")
@@ -113,32 +129,9 @@ class BasisDropped(Fact):
     item: IssueId
     basis: IssueId
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        bases = {*DROPPED_BASES.of(branch).get(self.item, ()), self.basis}
+        DROPPED_BASES.put(branch, self.item, tuple(sorted(bases)), index)
 
-def _fold_drop_changed(branch: State, fact: DropChanged, index: Index, now: Instant) -> None:
-    if fact.drop:
-        DROPS.put(branch, fact.item, fact.drop, index)
-    else:
-        if is_reverted(fact.item, branch) and has_state(fact.item, ItemState.CLOSED, branch):
-            RESTORED_ISSUES.put(branch, fact.item, now, None)
-        DROPS.drop(branch, fact.item, index)
-
-
-def _fold_basis_dropped(branch: State, fact: BasisDropped, index: Index, now: Instant) -> None:
-    bases = {*DROPPED_BASES.of(branch).get(fact.item, ()), fact.basis}
-    DROPPED_BASES.put(branch, fact.item, tuple(sorted(bases)), index)
-
-
-FOLDS = (FactFold(DropChanged, _fold_drop_changed), FactFold(BasisDropped, _fold_basis_dropped))
-LOG_DESCRIPTIONS = (
-    LogDescription(DropCalled, lambda call, log: f"{call.by.login} dropped {log.format_item(call.item)}"),
-    LogDescription(RevertCalled, lambda call, log: f"a runner tried to revert {log.format_item(call.item)}"),
-    LogDescription(
-        DropChanged,
-        lambda fact, log: (
-            f"the drop of {log.format_item(fact.item)}: {fact.drop.stage if fact.drop else 'reopened or restored'}"
-        ),
-    ),
-    LogDescription(
-        BasisDropped, lambda fact, log: f"{log.format_item(fact.item)} goes on without {log.format_item(fact.basis)}"
-    ),
-)
+    def describe(self, log: LogFormatter) -> str:
+        return f"{log.format_item(self.item)} goes on without {log.format_item(self.basis)}"

@@ -1,6 +1,6 @@
 """Declares the feature that drops an issue or a plan."""
 
-from bot.features.agents.runs.drops import closing, commands, facts, rules, texts
+from bot.features.agents.runs.drops import closing, commands, rules
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.drops import DROPPED_BASES, DROPS
 from bot.state.feature_tables.reverts import RESTORED_ISSUES
@@ -8,10 +8,7 @@ from bot.state.feature_tables.reverts import RESTORED_ISSUES
 DROPPING = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
-    folds=facts.FOLDS,
     tables=(DROPS, DROPPED_BASES, RESTORED_ISSUES),
-    message_renderers=(texts.MESSAGE_RENDERER,),
-    log_descriptions=facts.LOG_DESCRIPTIONS,
     write_kinds=(closing.WRITE_KIND,),
     rules=(rules.decide_drops,),
     decision_inputs=(commands.NEEDS, rules.NEEDS),

@@ -31,7 +31,8 @@ from bot.record.draft import DraftPurpose
 from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import CommentWritten, Inbound, ItemChange, ItemWritten
 from bot.record.kind import Fact
-from bot.record.link import Link, LinkAddedByCommand, Provenance
+from bot.record.link import Link, Provenance
+from bot.record.link_facts import LinkAddedByCommand
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.batches import find_pull_of_script

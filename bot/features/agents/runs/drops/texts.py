@@ -6,7 +6,7 @@ from functools import partial
 from bot.basics.vocabulary import IssueId, ItemState, Language
 from bot.features.agents.orders.texts import format_end_command, list_visible_orders
 from bot.features.agents.runs.drops.facts import DropEffects, PlanEffects
-from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.audience import Audience
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.state.views import get_issue_ref
@@ -23,6 +23,14 @@ class DropAnswered(Message):
 
     effects: DropEffects
     has_begun: bool = False
+
+    def render(self, audience: Audience) -> str:
+        effects = self.effects
+        paragraphs = [*describe_effects(effects, audience, audience.language)]
+        if not (effects.is_refused or self.has_begun) and audience.can_see_item(effects.item):
+            name = str(get_issue_ref(audience.state, effects.item))
+            paragraphs.insert(0, TEXTS[audience.language].confirm(name=name))
+        return "\n\n".join(paragraphs)
 
 
 def describe_effects(effects: DropEffects, audience: Audience, language: Language) -> Iterator[str]:
@@ -85,15 +93,3 @@ def _name_items(items: Iterable[IssueId | None], audience: Audience) -> Markdown
 
 def _is_closed(issue: IssueId, audience: Audience) -> bool:
     return audience.get_item_state(issue) is ItemState.CLOSED
-
-
-def _render_answer(message: DropAnswered, audience: Audience) -> str:
-    effects = message.effects
-    paragraphs = [*describe_effects(effects, audience, audience.language)]
-    if not (effects.is_refused or message.has_begun) and audience.can_see_item(effects.item):
-        name = str(get_issue_ref(audience.state, effects.item))
-        paragraphs.insert(0, TEXTS[audience.language].confirm(name=name))
-    return "\n\n".join(paragraphs)
-
-
-MESSAGE_RENDERER = MessageRenderer(DropAnswered, _render_answer)

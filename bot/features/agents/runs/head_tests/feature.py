@@ -6,9 +6,7 @@ from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.merge_tests import HEAD_TEST_REQUESTS
 
 HEAD_TESTS = Feature(
-    folds=(requests.FOLD,),
     tables=(HEAD_TEST_REQUESTS,),
-    log_descriptions=requests.LOG_DESCRIPTIONS,
     write_kinds=(check.WRITE_KIND,),
     maintained_aspects=(check.ASPECT,),
     rules=(requests.request_head_test,),

@@ -11,16 +11,15 @@ from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription
 from bot.record.detail import FeatureDetail
 from bot.record.fact import PullHeadObserved, TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound, ItemWritten
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.record.snapshots import Actor, Branches
 from bot.state.feature_tables.branches import BranchesObserved, find_base, is_same_base
 from bot.state.feature_tables.consent import ConsentGiven, move_to_end_of_second
 from bot.state.feature_tables.merge_tests import HEAD_TEST_REQUESTS, HeadTestRequest, has_changed_base
-from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State
 
@@ -49,6 +48,9 @@ class HeadTestAsked(FeatureInbound):
     item: IssueId
     seen: TrustedHeadSeen
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"the operator asked for a test of {log.format_item(self.item)}"
+
 
 @kind("head-test-ordered")
 class HeadTestRequested(Fact):
@@ -56,6 +58,12 @@ class HeadTestRequested(Fact):
 
     item: IssueId
     order: HeadTestRequest
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        HEAD_TEST_REQUESTS.put(branch, self.item, replace(self.order, entry=self.order.entry or index), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the head of {log.format_item(self.item)} is to be tested"
 
 
 def find_new_branches(pull: IssueId, shown: Branches | None, state: State) -> Branches | None:
@@ -143,13 +151,4 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
         yield make_item_key(inbound.item)
 
 
-def _store_request(branch: State, fact: HeadTestRequested, index: Index, now: Instant) -> None:
-    HEAD_TEST_REQUESTS.put(branch, fact.item, replace(fact.order, entry=fact.order.entry or index), index)
-
-
 NEEDS = DecisionNeeds(_list_read_keys, ask=_gather_trust)
-FOLD = FactFold(HeadTestRequested, _store_request)
-LOG_DESCRIPTIONS = (
-    LogDescription(HeadTestAsked, lambda call, log: f"the operator asked for a test of {log.format_item(call.item)}"),
-    LogDescription(HeadTestRequested, lambda fact, log: f"the head of {log.format_item(fact.item)} is to be tested"),
-)

@@ -11,16 +11,15 @@ from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.reply_limit import decide_reply
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.log_text import LogDescription, LogFormatter
+from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.mention import render_mention
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.record.message import Message
 from bot.state.feature_tables.drops import DROPS
 from bot.state.feature_tables.job_waits import JOB_WAITS, TOLD_REQUESTS, JobObstacle, JobWait
 from bot.state.feature_tables.merges import MERGE_REQUESTS
-from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.state.visibility import may_name_repository
@@ -40,6 +39,9 @@ class JobWaitSeen(FeatureInbound):
     item: IssueId
     wait: JobWait | None
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"ecos looked for a runner for {log.format_item(self.item)}"
+
 
 @kind("job-wait-changed")
 class JobWaitChanged(Fact):
@@ -47,6 +49,19 @@ class JobWaitChanged(Fact):
 
     item: IssueId
     wait: JobWait | None
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if self.wait:
+            JOB_WAITS.put(branch, self.item, self.wait, index)
+            if asked := _find_untold_request(self.item, self.wait, branch):
+                TOLD_REQUESTS.put(branch, asked, self.wait.since, index)
+        else:
+            JOB_WAITS.drop(branch, self.item, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        if self.wait and self.wait.obstacle:
+            return f"no runner takes the job on {log.format_item(self.item)}: {self.wait.obstacle}"
+        return f"the job on {log.format_item(self.item)} no longer waits for a runner"
 
 
 @kind("job-wait-announced")
@@ -59,6 +74,11 @@ class JobWaitAnnounced(Message):
     """Unused. It is in the logs of earlier releases."""
     has_mention: bool = False
     """Whether it mentions who gave the work to agents. Of the comments on one wait, only the first does."""
+
+    def render(self, audience: Audience) -> str:
+        text = announce_job_wait(self.pull, self.wait, audience)
+        mention = render_mention(self.pull, audience.state) if self.has_mention else ""
+        return f"{mention} {text}".lstrip()
 
 
 def settle_wait(stored: JobWait | None, seen: Sequence[JobWait]) -> JobWait | None:
@@ -112,31 +132,4 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
             yield make_item_key(asked)
 
 
-def _store_wait(branch: State, fact: JobWaitChanged, index: Index, now: Instant) -> None:
-    if fact.wait:
-        JOB_WAITS.put(branch, fact.item, fact.wait, index)
-        if asked := _find_untold_request(fact.item, fact.wait, branch):
-            TOLD_REQUESTS.put(branch, asked, fact.wait.since, index)
-    else:
-        JOB_WAITS.drop(branch, fact.item, index)
-
-
-def _render_announcement(message: JobWaitAnnounced, audience: Audience) -> str:
-    text = announce_job_wait(message.pull, message.wait, audience)
-    mention = render_mention(message.pull, audience.state) if message.has_mention else ""
-    return f"{mention} {text}".lstrip()
-
-
-def _describe_change(fact: JobWaitChanged, log: LogFormatter) -> str:
-    if fact.wait and fact.wait.obstacle:
-        return f"no runner takes the job on {log.format_item(fact.item)}: {fact.wait.obstacle}"
-    return f"the job on {log.format_item(fact.item)} no longer waits for a runner"
-
-
 NEEDS = DecisionNeeds(_list_read_keys)
-FOLD = FactFold(JobWaitChanged, _store_wait)
-MESSAGE_RENDERER = MessageRenderer(JobWaitAnnounced, _render_announcement)
-LOG_DESCRIPTIONS = (
-    LogDescription(JobWaitSeen, lambda seen, log: f"ecos looked for a runner for {log.format_item(seen.item)}"),
-    LogDescription(JobWaitChanged, _describe_change),
-)

@@ -1,13 +1,12 @@
 """Defines the calls and facts of a plan's review, and how the facts change the state. Pure."""
 
 from bot.basics.vocabulary import Index, Instant, IssueId, TextId
-from bot.orchestrator.say.log_text import LogDescription
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.state.feature_tables.accounts import PROFILES_PLACEHOLDER_ITEM
 from bot.state.feature_tables.bookings import LimitSettings
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview, PlanReviewStage
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 
 PLAN_REVIEW_KIND = "plan_review"
@@ -24,6 +23,9 @@ class PlanReviewCalled(FeatureInbound):
     declared: LimitSettings
     """The limits of the reviewer's file."""
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"a runner asked to review the plan {log.format_item(self.item)}"
+
 
 @kind("plan-review-reported")
 class PlanReviewReported(FeatureInbound):
@@ -38,6 +40,9 @@ class PlanReviewReported(FeatureInbound):
     findings: TextId | None = None
     item: IssueId = PROFILES_PLACEHOLDER_ITEM
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"{self.profile} has reviewed a plan"
+
 
 @kind("plan-review-changed")
 class PlanReviewChanged(Fact):
@@ -46,18 +51,8 @@ class PlanReviewChanged(Fact):
     item: IssueId
     review: PlanReview
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        PLAN_REVIEWS.put(branch, self.item, self.review, index)
 
-def _fold_changed(branch: State, fact: PlanReviewChanged, index: Index, now: Instant) -> None:
-    PLAN_REVIEWS.put(branch, fact.item, fact.review, index)
-
-
-FOLD = FactFold(PlanReviewChanged, _fold_changed)
-LOG_DESCRIPTIONS = (
-    LogDescription(
-        PlanReviewCalled, lambda call, log: f"a runner asked to review the plan {log.format_item(call.item)}"
-    ),
-    LogDescription(PlanReviewReported, lambda call, log: f"{call.profile} has reviewed a plan"),
-    LogDescription(
-        PlanReviewChanged, lambda fact, log: f"the review of {log.format_item(fact.item)}: {fact.review.stage}"
-    ),
-)
+    def describe(self, log: LogFormatter) -> str:
+        return f"the review of {log.format_item(self.item)}: {self.review.stage}"

@@ -1,16 +1,12 @@
 """Defines the inbounds and facts about work that leaves a pull request or returns, and how they change the state."""
 
-from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId
-from bot.features.agents.runs.joint_facts import WorkRestored
-from bot.orchestrator.say.log_text import LogDescription
 from bot.orchestrator.sync.branch_work import BranchWork
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
-from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.record.log_text import LogFormatter
 from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, BranchInspection
 from bot.state.feature_tables.removed_work import REMOVED_WORK, RemovedWork
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 
 
@@ -21,12 +17,18 @@ class BranchWorkSeen(FeatureInbound):
     item: IssueId
     work: BranchWork
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"ecos looked at the commits of {log.format_item(self.item)}"
+
 
 @kind("reopening-due")
 class ReopeningDue(FeatureInbound):
     """A merge has closed the issue ``item`` without its work."""
 
     item: IssueId
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{log.format_item(self.item)} was closed without its work"
 
 
 @kind("branch-read")
@@ -36,6 +38,12 @@ class BranchRead(Fact):
     item: IssueId
     reading: BranchInspection
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        BRANCH_INSPECTIONS.put(branch, self.item, self.reading, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{log.format_item(self.item)} is read up to {self.reading.head[:7]}"
+
 
 @kind("work-removed")
 class WorkRemoved(Fact):
@@ -44,38 +52,8 @@ class WorkRemoved(Fact):
     item: IssueId
     removed: RemovedWork
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        REMOVED_WORK.put(branch, self.item, self.removed, index)
 
-def _fold_work_removed(branch: State, fact: WorkRemoved, index: Index, now: Instant) -> None:
-    REMOVED_WORK.put(branch, fact.item, fact.removed, index)
-
-
-def _fold_work_restored(branch: State, fact: WorkRestored, index: Index, now: Instant) -> None:
-    REMOVED_WORK.drop(branch, fact.item, index)
-    if run := AGENT_RUNS.of(branch).get(fact.item):
-        AGENT_RUNS.put(branch, fact.item, replace(run, pull=fact.pull), index)
-
-
-def _fold_branch_read(branch: State, fact: BranchRead, index: Index, now: Instant) -> None:
-    BRANCH_INSPECTIONS.put(branch, fact.item, fact.reading, index)
-
-
-FOLDS = (
-    FactFold(BranchRead, _fold_branch_read),
-    FactFold(WorkRemoved, _fold_work_removed),
-    FactFold(WorkRestored, _fold_work_restored),
-)
-LOG_DESCRIPTIONS = (
-    LogDescription(BranchWorkSeen, lambda seen, log: f"ecos looked at the commits of {log.format_item(seen.item)}"),
-    LogDescription(ReopeningDue, lambda due, log: f"{log.format_item(due.item)} was closed without its work"),
-    LogDescription(BranchRead, lambda fact, log: f"{log.format_item(fact.item)} is read up to {fact.reading.head[:7]}"),
-    LogDescription(
-        WorkRemoved,
-        lambda fact, log: (
-            f"{log.format_item(fact.removed.pull)} no longer has the work on {log.format_item(fact.item)}"
-        ),
-    ),
-    LogDescription(
-        WorkRestored,
-        lambda fact, log: f"{log.format_item(fact.pull)} has the work on {log.format_item(fact.item)} again",
-    ),
-)
+    def describe(self, log: LogFormatter) -> str:
+        return f"{log.format_item(self.removed.pull)} no longer has the work on {log.format_item(self.item)}"

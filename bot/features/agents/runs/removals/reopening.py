@@ -13,7 +13,7 @@ from bot.orchestrator.act.issue_state import define_state_write
 from bot.orchestrator.inputs.adoption import is_adopted
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.audience import MessageRenderer
+from bot.orchestrator.say.audience import Audience
 from bot.record.action import Action, Reply
 from bot.record.inbound import Inbound
 from bot.record.kind import kind
@@ -48,6 +48,9 @@ class ReopenedWithoutWork(Message):
     """The comment that says why ecos reopens an issue that the merge of ``pull`` has closed."""
 
     pull: IssueId
+
+    def render(self, audience: Audience) -> str:
+        return TEXTS[audience.language].reopened(pull=audience.render_item_link(self.pull))
 
 
 def get_merge_time(pull: IssueId, state: State) -> Instant:
@@ -96,10 +99,6 @@ def _build_reopen_call(task: WriteTask) -> Call:
     return Call(task.installation, "PATCH", build_thread_path(task), body={"state": "open"})
 
 
-MESSAGE_RENDERER = MessageRenderer(
-    ReopenedWithoutWork,
-    lambda message, audience: TEXTS[audience.language].reopened(pull=audience.render_item_link(message.pull)),
-)
 WRITE_KIND = define_state_write(
     ReopenUnfinished,
     is_due=lambda action, audience: _is_closed_without_work(action.item, audience.state),

@@ -20,7 +20,7 @@ def build_preview_state(caller: Caller, params: types.Next) -> State:
     state = caller.state.create_branch()
     if params.plan and params.together is not None:
         fact = TogetherChosen(caller.resolve_item(params.plan), DASHBOARD_OPERATOR, params.together)
-        apply_fact(state, fact, state.applied_index, caller.ports.now())
+        apply_fact(fact, state, state.applied_index, caller.ports.now())
     return state
 
 

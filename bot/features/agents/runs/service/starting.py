@@ -487,7 +487,7 @@ class AttemptStarter:
             facts = _simulate_start(caller, call, state) if call.need is None else ()
             if facts:
                 for fact in facts:
-                    apply_fact(state, fact, Index(state.applied_index + 1 + len(specs)), now)
+                    apply_fact(fact, state, Index(state.applied_index + 1 + len(specs)), now)
                 booking = get_profile_account(caller.holder.agent, state).running[-1]
                 spec = add_attempt_to_spec(caller, state, prepared_spec, booking)
                 digest = hash_stored_issue_text(caller, item)

@@ -5,7 +5,7 @@ from typing import ClassVar
 
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.proposals.texts import SplitMistake, render_split_problem
-from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.audience import Audience
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.text.templates import MessageTemplates
@@ -39,6 +39,18 @@ class SteeringRefused(Message):
     item: IssueId
     reason: RefusalReason
 
+    def render(self, audience: Audience) -> str:
+        texts = TEXTS[audience.language]
+        if not audience.can_see_item(self.item):
+            return texts.unchanged()
+        return texts.refused(
+            why=self.reason.value,
+            item=audience.render_item_link(self.item),
+            name=str(audience.render_short_name(self.item)),
+            manual_label=MANUAL_STEP_LABEL,
+            in_thread=audience.where is not None,
+        )
+
 
 @kind("run-choice-refused")
 class RunChoiceRefused(Message):
@@ -48,26 +60,6 @@ class RunChoiceRefused(Message):
 
     mistake: SplitMistake
 
-
-def _render_refusal(message: SteeringRefused, audience: Audience) -> str:
-    texts = TEXTS[audience.language]
-    if not audience.can_see_item(message.item):
-        return texts.unchanged()
-    return texts.refused(
-        why=message.reason.value,
-        item=audience.render_item_link(message.item),
-        name=str(audience.render_short_name(message.item)),
-        manual_label=MANUAL_STEP_LABEL,
-        in_thread=audience.where is not None,
-    )
-
-
-def _render_refused_choice(message: RunChoiceRefused, audience: Audience) -> str:
-    problem = render_split_problem("", message.mistake.what, message.mistake.item, audience)
-    return f"{TEXTS[audience.language].unchanged()} {problem}"
-
-
-MESSAGE_RENDERERS = (
-    MessageRenderer(SteeringRefused, _render_refusal),
-    MessageRenderer(RunChoiceRefused, _render_refused_choice),
-)
+    def render(self, audience: Audience) -> str:
+        problem = render_split_problem("", self.mistake.what, self.mistake.item, audience)
+        return f"{TEXTS[audience.language].unchanged()} {problem}"

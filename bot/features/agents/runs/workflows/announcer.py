@@ -15,14 +15,13 @@ from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.reply_limit import decide_reply
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.record.payload import Received
 from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS, find_unapproved_workflows
 from bot.state.feature_tables.standing_back import is_standing_back
-from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
@@ -40,12 +39,22 @@ class WorkflowDiffsDue(FeatureInbound):
     item: IssueId
     issues: tuple[IssueId, ...]
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"the workflows of {log.format_item(self.item)} can be read"
+
 
 @kind("workflows-announced")
 class WorkflowsAnnounced(Fact):
     """The diff that waits at ``item`` needs no further comment."""
 
     item: IssueId
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if kept := KEPT_WORKFLOWS.of(branch).get(self.item):
+            KEPT_WORKFLOWS.put(branch, self.item, replace(kept, is_announced=True), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the workflows of {log.format_item(self.item)} need no further comment"
 
 
 class WorkflowAnnouncer(FeatureWorker):
@@ -103,16 +112,4 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
         yield from map(make_item_key, inbound.issues)
 
 
-def _fold_announced(branch: State, fact: WorkflowsAnnounced, index: Index, now: Instant) -> None:
-    if kept := KEPT_WORKFLOWS.of(branch).get(fact.item):
-        KEPT_WORKFLOWS.put(branch, fact.item, replace(kept, is_announced=True), index)
-
-
 NEEDS = DecisionNeeds(_list_read_keys)
-FOLD = FactFold(WorkflowsAnnounced, _fold_announced)
-LOG_DESCRIPTIONS = (
-    LogDescription(WorkflowDiffsDue, lambda due, log: f"the workflows of {log.format_item(due.item)} can be read"),
-    LogDescription(
-        WorkflowsAnnounced, lambda fact, log: f"the workflows of {log.format_item(fact.item)} need no further comment"
-    ),
-)

@@ -14,7 +14,7 @@ from bot.features.pulls.merging.findings.shown import fetch_earlier_own_comments
 from bot.orchestrator.inputs.command_answer import CommandAnswer, CommandHandler, Speaker, build_claim_holder
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.audience import Audience
 from bot.record.detail import FeatureDetail
 from bot.record.inbound import CommentWritten
 from bot.record.kind import kind
@@ -44,6 +44,12 @@ class WorkflowApprovalRefused(Message):
     failed: ClassVar[bool] = True
 
     unwritable: tuple[RepoId, ...] = ()
+
+    def render(self, audience: Audience) -> str:
+        texts = TEXTS[audience.language]
+        if not self.unwritable:
+            return texts.no_new_comment()
+        return texts.no_right(names=[*map(audience.render_repo_name, filter(audience.can_name_repo, self.unwritable))])
 
 
 async def _gather_shown_diffs(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
@@ -85,13 +91,6 @@ def _handle_approval(command: ApproveWorkflows, speaker: Speaker, situation: Sit
     return CommandAnswer(rest, approvals, in_silence=True, failed=not approvals)
 
 
-def _render_refusal(message: WorkflowApprovalRefused, audience: Audience) -> str:
-    texts = TEXTS[audience.language]
-    if not message.unwritable:
-        return texts.no_new_comment()
-    return texts.no_right(names=[*map(audience.render_repo_name, filter(audience.can_name_repo, message.unwritable))])
-
-
 COMMAND_SPEC = CommandSpec(
     value=ApproveWorkflows,
     opens_gate=True,
@@ -106,5 +105,4 @@ COMMAND_SPEC = CommandSpec(
     natural=("/ecos approve --workflows",),
 )
 COMMAND_HANDLER = CommandHandler(ApproveWorkflows, _handle_approval)
-MESSAGE_RENDERER = MessageRenderer(WorkflowApprovalRefused, _render_refusal)
 NEEDS = DecisionNeeds(lambda *_: (), ask=_gather_shown_diffs)

@@ -10,7 +10,7 @@ from typing import ClassVar
 
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.workflows.waiting import group_diffs, list_waiting_issues
-from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.mention import render_mention
 from bot.record.kind import kind
 from bot.record.message import Message
@@ -37,6 +37,25 @@ class WorkflowDiffsShown(Message):
     approved_count: int | None = None
     """How many diffs the command that this answers has approved, or None if it answers no command."""
 
+    def render(self, audience: Audience) -> str:
+        state = audience.state
+        texts = TEXTS[audience.language]
+        waiting = list_waiting_issues(self.item, audience.work)
+        if not waiting:
+            return texts.nothing_waits()
+        readable = [issue for issue in waiting if audience.may_read_code(issue.repo)]
+        sections, shown = _render_whole_diffs(readable, audience)
+        text = texts.diffs(
+            mention=render_mention(self.item, state),
+            approved=self.approved_count,
+            sections=sections,
+            too_long=_name_some([issue for issue in readable if issue not in shown], audience),
+            private=_name_some([issue for issue in waiting if issue not in readable], audience),
+            name=str(audience.render_short_name(self.item)),
+        )
+        keys = " ".join(_compute_key(text, issue, state) for issue in shown)
+        return f"{text}{_MARK_START}{keys} -->" if keys else text
+
 
 def has_shown_diff(body: str, issue: IssueId, state: State) -> bool:
     """Return whether ecos wrote ``body`` as it is, with the whole diff that waits at ``issue`` now."""
@@ -47,26 +66,6 @@ def has_shown_diff(body: str, issue: IssueId, state: State) -> bool:
 def _compute_key(text: str, issue: IssueId, state: State) -> str:
     secret = KEPT_WORKFLOWS.of(state)[issue].diff.text
     return hmac.digest(secret.encode(), text.encode(errors="replace"), "sha256").hex()[:_KEY_LENGTH]
-
-
-def render_diffs(message: WorkflowDiffsShown, audience: Audience) -> str:
-    state = audience.state
-    texts = TEXTS[audience.language]
-    waiting = list_waiting_issues(message.item, audience.work)
-    if not waiting:
-        return texts.nothing_waits()
-    readable = [issue for issue in waiting if audience.may_read_code(issue.repo)]
-    sections, shown = _render_whole_diffs(readable, audience)
-    text = texts.diffs(
-        mention=render_mention(message.item, state),
-        approved=message.approved_count,
-        sections=sections,
-        too_long=_name_some([issue for issue in readable if issue not in shown], audience),
-        private=_name_some([issue for issue in waiting if issue not in readable], audience),
-        name=str(audience.render_short_name(message.item)),
-    )
-    keys = " ".join(_compute_key(text, issue, state) for issue in shown)
-    return f"{text}{_MARK_START}{keys} -->" if keys else text
 
 
 def _render_whole_diffs(issues: Iterable[IssueId], audience: Audience) -> tuple[list[Markdown], list[IssueId]]:
@@ -91,6 +90,3 @@ def _render_whole_diffs(issues: Iterable[IssueId], audience: Audience) -> tuple[
 def _name_some(issues: Sequence[IssueId], audience: Audience) -> Markdown:
     names = Markdown(", ").join(map(audience.render_item_link, issues[:_MAX_NAMED_ISSUES]))
     return TEXTS[audience.language].some(names=names, rest=len(issues[_MAX_NAMED_ISSUES:]))
-
-
-MESSAGE_RENDERER = MessageRenderer(WorkflowDiffsShown, render_diffs)

@@ -8,16 +8,15 @@ from bot.features.agents.runs.facts import EndCalled
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription
 from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import AGENT_RUNS, find_attempt
 from bot.state.feature_tables.bookings import AttemptBooking
 from bot.state.feature_tables.claims import Claim
 from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS, KeptWorkflows
-from bot.state.fold.facts import FactFold
 from bot.state.keys import make_item_key
 from bot.state.model import State
 
@@ -37,6 +36,9 @@ class WorkflowApprovalCalled(FeatureInbound):
     by: Actor
     shown: tuple[ShownDiff, ...]
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"{self.by.login} asked to approve the workflows of {log.format_item(self.item)}"
+
 
 @kind("workflows-held")
 class WorkflowsKept(Fact):
@@ -45,6 +47,12 @@ class WorkflowsKept(Fact):
     item: IssueId
     held: KeptWorkflows
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        KEPT_WORKFLOWS.put(branch, self.item, self.held, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the workflows of {log.format_item(self.item)} need an approval"
+
 
 @kind("workflows-approved")
 class WorkflowsApproved(Fact):
@@ -52,6 +60,13 @@ class WorkflowsApproved(Fact):
 
     item: IssueId
     by: Actor
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if kept := KEPT_WORKFLOWS.of(branch).get(self.item):
+            KEPT_WORKFLOWS.put(branch, self.item, replace(kept, approved_at=now), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{self.by.login} approved the workflows of {log.format_item(self.item)}"
 
 
 def decide_to_keep_workflows(call: EndCalled, booking: AttemptBooking, claim: Claim, state: State) -> Iterator[Fact]:
@@ -87,24 +102,4 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
         yield from (make_item_key(diff.issue) for diff in inbound.shown)
 
 
-def _fold_kept(branch: State, fact: WorkflowsKept, index: Index, now: Instant) -> None:
-    KEPT_WORKFLOWS.put(branch, fact.item, fact.held, index)
-
-
-def _fold_approved(branch: State, fact: WorkflowsApproved, index: Index, now: Instant) -> None:
-    if kept := KEPT_WORKFLOWS.of(branch).get(fact.item):
-        KEPT_WORKFLOWS.put(branch, fact.item, replace(kept, approved_at=now), index)
-
-
 NEEDS = DecisionNeeds(_list_read_keys)
-FOLDS = (FactFold(WorkflowsKept, _fold_kept), FactFold(WorkflowsApproved, _fold_approved))
-LOG_DESCRIPTIONS = (
-    LogDescription(
-        WorkflowApprovalCalled,
-        lambda call, log: f"{call.by.login} asked to approve the workflows of {log.format_item(call.item)}",
-    ),
-    LogDescription(WorkflowsKept, lambda fact, log: f"the workflows of {log.format_item(fact.item)} need an approval"),
-    LogDescription(
-        WorkflowsApproved, lambda fact, log: f"{fact.by.login} approved the workflows of {log.format_item(fact.item)}"
-    ),
-)

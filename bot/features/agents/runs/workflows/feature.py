@@ -1,16 +1,13 @@
 """Declares the feature with which a person approves changes of workflows."""
 
-from bot.features.agents.runs.workflows import announcer, commands, comment, facts
+from bot.features.agents.runs.workflows import announcer, commands, facts
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS
 
 WORKFLOW_APPROVAL = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
-    folds=(*facts.FOLDS, announcer.FOLD),
     tables=(KEPT_WORKFLOWS,),
-    message_renderers=(comment.MESSAGE_RENDERER, commands.MESSAGE_RENDERER),
-    log_descriptions=(*facts.LOG_DESCRIPTIONS, *announcer.LOG_DESCRIPTIONS),
     rules=(facts.decide_approval_call, announcer.decide_announcement),
     decision_inputs=(facts.NEEDS, commands.NEEDS, announcer.NEEDS),
     workers=(announcer.WorkflowAnnouncer,),

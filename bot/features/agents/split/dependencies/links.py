@@ -4,7 +4,8 @@ from collections.abc import Iterator
 
 from bot.features.agents.proposals.facts import Split
 from bot.orchestrator.inputs.situation import Situation
-from bot.record.link import Link, LinkAddedByCommand, LinkDeclinedByCommand, Origin
+from bot.record.link import Link, Origin
+from bot.record.link_facts import LinkAddedByCommand, LinkDeclinedByCommand
 from bot.state.model import State
 from bot.state.visibility import may_link_items, may_readers_know
 

@@ -26,7 +26,7 @@ from bot.orchestrator.inputs.decision_needs import (
 )
 from bot.orchestrator.inputs.reply_limit import decide_reply
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.audience import Audience
 from bot.record.detail import FeatureDetail
 from bot.record.draft import DraftPurpose
 from bot.record.inbound import CommentWritten, Inbound
@@ -53,6 +53,9 @@ class ProposalLost(Message):
 
     draft: DraftId | None
     is_planned_anew: bool
+
+    def render(self, audience: Audience) -> str:
+        return TEXTS[audience.language].proposal_lost(draft=self.draft or "", is_planned_anew=self.is_planned_anew)
 
 
 def decide_lost_proposal(inbound: Inbound, situation: Situation) -> Decision:
@@ -141,9 +144,4 @@ async def _fetch_replies(
     return [comment for comment in by_ecos if not is_kept_comment_marker(find_marker(comment.body or ""))]
 
 
-def _render_proposal_lost(message: ProposalLost, audience: Audience) -> str:
-    return TEXTS[audience.language].proposal_lost(draft=message.draft or "", is_planned_anew=message.is_planned_anew)
-
-
 NEEDS = DecisionNeeds(lambda *_: (), ask=_search_for_lost_proposal)
-MESSAGE_RENDERER = MessageRenderer(ProposalLost, _render_proposal_lost)

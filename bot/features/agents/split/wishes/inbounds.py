@@ -4,6 +4,7 @@ from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
+from bot.record.log_text import LogFormatter
 from bot.record.snapshots import Actor
 from bot.record.text import Span
 from bot.state.feature_tables.wishes import Wish
@@ -16,6 +17,9 @@ class WishSubmitted(FeatureInbound):
     item: IssueId
     by: Actor
     words: Span
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{self.by.login} sent a wish for {log.format_item(self.item)}"
 
 
 class Handover(Record):
@@ -36,3 +40,6 @@ class WishAdvanced(FeatureInbound):
     handovers: tuple[Handover, ...] = ()
     withdraws_proposal: bool = False
     """Whether the planner has removed all issues of the open proposal."""
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"a wish for {log.format_item(self.item)} goes on"

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from bot.basics.record import replace
-from bot.basics.vocabulary import Index, Instant, IssueId, Permission
+from bot.basics.vocabulary import IssueId, Permission
 from bot.features.agents.repairs.commands import admit_request, list_request_read_keys
 from bot.features.agents.repairs.hold_lifting import lift_holds_for_repair_request
 from bot.features.agents.repairs.remark_comments import PostRemark
@@ -29,8 +29,7 @@ from bot.record.snapshots import Actor
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.joint_runs import find_joined_pull
 from bot.state.feature_tables.repairs import RepairInstruction, Request, get_repair_state, takes_remarks
-from bot.state.feature_tables.wishes import WISHES, Wish, WishNoted, WishStage, list_wishes
-from bot.state.fold.facts import FactFold
+from bot.state.feature_tables.wishes import Wish, WishNoted, WishStage, list_wishes
 from bot.state.model import State
 
 
@@ -147,11 +146,4 @@ def _list_users_to_authorize(inbound: Inbound, state: State) -> Iterator[Actor]:
         yield inbound.by
 
 
-def _fold_wish_noted(branch: State, fact: WishNoted, index: Index, now: Instant) -> None:
-    by_key: dict[str, Wish | None] = {wish.key: wish for wish in list_wishes(fact.item, branch)}
-    by_key[fact.key] = fact.wish
-    WISHES.put(branch, fact.item, tuple(filter(None, by_key.values())), index)
-
-
 NEEDS = DecisionNeeds(_list_read_keys, _list_users_to_authorize)
-FOLD = FactFold(WishNoted, _fold_wish_noted)

@@ -3,12 +3,11 @@
 from collections.abc import Container, Sequence
 
 from bot.basics.record import replace
-from bot.basics.vocabulary import IssueId, ItemState, RepoId
+from bot.basics.vocabulary import OPERATOR, IssueId, ItemState, RepoId
 from bot.features.agents.proposals.facts import SPLITS
 from bot.features.agents.repairs.script_reruns import can_rerun_script
 from bot.features.agents.split.wishes.inbounds import Handover, WishAdvanced
 from bot.features.plans.drafts.table import OPEN_DRAFTS, list_open_drafts
-from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS

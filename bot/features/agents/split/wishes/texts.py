@@ -4,17 +4,16 @@ from collections.abc import Iterable
 from typing import ClassVar
 
 from bot.basics.record import Record
-from bot.basics.vocabulary import IssueId, Language, Visibility
+from bot.basics.vocabulary import OPERATOR, IssueId, Language, Visibility
 from bot.features.agents.repairs.wishes import MAX_WAITING_WISHES, WishAccepted, WishRefused, read_planner_reply
-from bot.features.agents.split.wishes.inbounds import WishAdvanced, WishSubmitted
 from bot.features.plans.drafts.texts import explain_crew_fault
-from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR, OPERATOR
-from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.log_text import LogDescription, LogFormatter
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.replies import render_message
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.record.text import read_span
-from bot.state.feature_tables.wishes import Wish, WishNoted, list_early_remarks, list_wishes
+from bot.state.feature_tables.wishes import Wish, list_early_remarks, list_wishes
 from bot.text.markdown.strip import strip_markdown
 from bot.text.plain import to_plain_line
 from bot.text.templates import Markdown, MessageTemplates
@@ -33,6 +32,16 @@ class WishReported(Message):
 
     item: IssueId
     wish: Wish
+
+    def render(self, audience: Audience) -> str:
+        wish = self.wish
+        # The wish may be from a terminal, or from a private thread.
+        is_public = audience.where is not None and audience.where.visibility is Visibility.PUBLIC
+        return TEXTS[audience.language].report(
+            words="" if is_public else to_plain_line(read_span(wish.words, audience.words), MAX_QUOTED_CHARS),
+            outcome=_render_outcome(wish, audience, audience.language),
+            lines=read_planner_reply(wish, self.item.repo, audience.state, audience.words).splitlines(),
+        )
 
 
 class WishRow(Record, kw_only=True):
@@ -89,40 +98,15 @@ def _render_outcome(wish: Wish, audience: Audience, language: Language) -> Markd
     return Markdown(" ".join(outcome.split()))
 
 
-def _render_report(report: WishReported, audience: Audience) -> str:
-    wish = report.wish
-    # The wish may be from a terminal, or from a private thread.
-    is_public = audience.where is not None and audience.where.visibility is Visibility.PUBLIC
-    return TEXTS[audience.language].report(
-        words="" if is_public else to_plain_line(read_span(wish.words, audience.words), MAX_QUOTED_CHARS),
-        outcome=_render_outcome(wish, audience, audience.language),
-        lines=read_planner_reply(wish, report.item.repo, audience.state, audience.words).splitlines(),
-    )
-
-
-def _render_acceptance(accepted: WishAccepted, audience: Audience) -> str:
-    name = audience.render_short_name(accepted.item)
+@render_message.register
+def _render_acceptance(message: WishAccepted, audience: Audience) -> str:
+    name = audience.render_short_name(message.item)
     command = f"/ecos plan {name}" if audience.where else f"ecos plan '{name}'"
-    issues = list_open_issues(accepted.item, audience.state)
+    issues = list_open_issues(message.item, audience.state)
     has_script = any(ignores_feedback(issue, audience.state) for issue in issues)
     return TEXTS[audience.language].accepted(command=command, has_script=has_script)
 
 
-def _render_refusal(refusal: WishRefused, audience: Audience) -> str:
-    return TEXTS[audience.language].refused(lacks_words=refusal.lacks_words, count=MAX_WAITING_WISHES)
-
-
-def _describe_noted(fact: WishNoted, log: LogFormatter) -> str:
-    return f"a wish for {log.format_item(fact.item)}: {fact.wish.stage if fact.wish else 'forgotten'}"
-
-
-MESSAGE_RENDERERS = (
-    MessageRenderer(WishAccepted, _render_acceptance),
-    MessageRenderer(WishRefused, _render_refusal),
-    MessageRenderer(WishReported, _render_report),
-)
-LOG_DESCRIPTIONS = (
-    LogDescription(WishSubmitted, lambda sent, log: f"{sent.by.login} sent a wish for {log.format_item(sent.item)}"),
-    LogDescription(WishAdvanced, lambda step, log: f"a wish for {log.format_item(step.item)} goes on"),
-    LogDescription(WishNoted, _describe_noted),
-)
+@render_message.register
+def _render_refusal(message: WishRefused, audience: Audience) -> str:
+    return TEXTS[audience.language].refused(lacks_words=message.lacks_words, count=MAX_WAITING_WISHES)

@@ -4,12 +4,11 @@ from collections.abc import Iterable
 
 from bot.api.attributed_text import TextTrustChecker
 from bot.basics.record import replace
-from bot.basics.vocabulary import IssueId, ItemState, Permission, RepoId
+from bot.basics.vocabulary import OPERATOR, IssueId, ItemState, Permission, RepoId
 from bot.features.agents.split.lookups import SplitLookups
 from bot.features.agents.split.planner_choice import has_planner
 from bot.features.agents.split.wishes import steps
 from bot.features.agents.split.wishes.inbounds import WishAdvanced
-from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
 from bot.record.text import read_span

@@ -11,12 +11,11 @@ from bot.orchestrator.inputs.adoption import is_adopted
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.reply_limit import decide_reply
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.record.message import Message
 from bot.state.feature_tables.standing_back import is_standing_back
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 
@@ -57,6 +56,9 @@ class TurnsSeen(FeatureInbound):
     causes: ToldCauses
     announcement: TurnAnnounced | None = None
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"ecos looked whose turn it is in {log.format_item(self.item)}"
+
 
 @kind("turns-told")
 class TurnsTold(Fact):
@@ -64,6 +66,12 @@ class TurnsTold(Fact):
 
     item: IssueId
     causes: ToldCauses
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        TOLD_TURNS.put(branch, self.item, ToldTurns(self.causes, index), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the turns in {log.format_item(self.item)} need no further comment"
 
 
 def decide_turns(inbound: Inbound, situation: Situation) -> Decision:
@@ -75,14 +83,3 @@ def decide_turns(inbound: Inbound, situation: Situation) -> Decision:
     if inbound.announcement is None or not is_adopted(inbound.item.repo, state) or is_standing_back(state):
         return told
     return told + decide_reply(inbound.item, inbound.announcement, situation)
-
-
-def _store_told_turns(branch: State, fact: TurnsTold, index: Index, now: Instant) -> None:
-    TOLD_TURNS.put(branch, fact.item, ToldTurns(fact.causes, index), index)
-
-
-FOLDS = (FactFold(TurnsTold, _store_told_turns),)
-LOG_DESCRIPTIONS = (
-    LogDescription(TurnsSeen, lambda seen, log: f"ecos looked whose turn it is in {log.format_item(seen.item)}"),
-    LogDescription(TurnsTold, lambda fact, log: f"the turns in {log.format_item(fact.item)} need no further comment"),
-)

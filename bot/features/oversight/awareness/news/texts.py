@@ -11,8 +11,9 @@ from bot.features.oversight.awareness.next_step.step import StepKind
 from bot.features.oversight.awareness.ranking import list_need_signals
 from bot.features.oversight.awareness.reviews import count_doubtful_issues, count_unfinished_issues
 from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
-from bot.orchestrator.say.audience import Audience, MessageRenderer
+from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.mention import render_mention
+from bot.orchestrator.say.replies import render_message
 from bot.orchestrator.say.wording import truncate_list
 from bot.text.templates import Markdown, MessageTemplates
 
@@ -65,6 +66,7 @@ def _remove_hidden_items(entry: Entry, audience: Audience) -> Entry | None:
     return replace(entry, turns=turns) if turns[:1] == entry.turns[:1] else None
 
 
+@render_message.register
 def _render_announcement(message: TurnAnnounced, audience: Audience) -> str:
     texts = TEXTS[audience.language]
     text = audience.words(message.text) if all(map(audience.can_name_repo, message.named)) else None
@@ -72,6 +74,3 @@ def _render_announcement(message: TurnAnnounced, audience: Audience) -> str:
         audience.named.update(message.named)
     mention = render_mention(message.item, audience.state)
     return texts.announcement(mention=mention, text=Markdown(text) if text else texts.unexplained())
-
-
-MESSAGE_RENDERER = MessageRenderer(TurnAnnounced, _render_announcement)

@@ -3,10 +3,9 @@
 from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
-from bot.state.fold.facts import FactFold
+from bot.record.log_text import LogFormatter
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 
@@ -21,6 +20,9 @@ class OldPinsRead(FeatureInbound):
     item: IssueId
     packages: tuple[str, ...]
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"ecos read the pins that {log.format_item(self.item)} has kept"
+
 
 @kind("old-pins-moved")
 class OldPinsMoved(Fact):
@@ -29,20 +31,15 @@ class OldPinsMoved(Fact):
     item: IssueId
     packages: tuple[str, ...]
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        packages = {*PINS_MOVED_LATER.of(branch).get(self.item, ()), *self.packages}
+        PINS_MOVED_LATER.put(branch, self.item, tuple(sorted(packages)), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"a pin that {log.format_item(self.item)} has kept has moved"
+
 
 def decide_old_pins(inbound: Inbound, situation: Situation) -> Decision:
     if isinstance(inbound, OldPinsRead):
         return Decision((OldPinsMoved(inbound.item, inbound.packages),))
     return EMPTY_DECISION
-
-
-def _store_moved_pins(branch: State, fact: OldPinsMoved, index: Index, now: Instant) -> None:
-    packages = {*PINS_MOVED_LATER.of(branch).get(fact.item, ()), *fact.packages}
-    PINS_MOVED_LATER.put(branch, fact.item, tuple(sorted(packages)), index)
-
-
-FOLDS = (FactFold(OldPinsMoved, _store_moved_pins),)
-LOG_DESCRIPTIONS = (
-    LogDescription(OldPinsRead, lambda read, log: f"ecos read the pins that {log.format_item(read.item)} has kept"),
-    LogDescription(OldPinsMoved, lambda fact, log: f"a pin that {log.format_item(fact.item)} has kept has moved"),
-)

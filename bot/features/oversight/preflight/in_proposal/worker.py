@@ -6,7 +6,7 @@ from typing import Protocol, runtime_checkable
 
 from bot.basics.errors import Outage, UserMistake
 from bot.basics.record import Record
-from bot.basics.vocabulary import HOUR, DraftId, Duration, Instant, IssueId, RepoId, TextId
+from bot.basics.vocabulary import HOUR, OPERATOR, DraftId, Duration, Instant, IssueId, RepoId, TextId
 from bot.features.agents.runs.turns.live_facts import get_live_facts
 from bot.features.oversight.preflight.in_proposal.texts import render_preflight
 from bot.features.plans.drafts.handlers import APPROVAL_PERMISSION
@@ -20,7 +20,6 @@ from bot.features.plans.drafts.proposal_notes import (
 )
 from bot.features.plans.drafts.table import OPEN_DRAFTS, Draft
 from bot.github.comment import build_comment_call, read_current_comment
-from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.failures import run_with_restarts
 from bot.orchestrator.say.audience import Audience

@@ -5,11 +5,10 @@ from bot.features.oversight.awareness.stage.outlook import PLAN_OUTLOOKS, PlanOu
 from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.action import RefreshItemAspect
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
-from bot.state.fold.facts import FactFold
+from bot.record.log_text import LogFormatter
 from bot.state.model import State
 
 
@@ -20,6 +19,9 @@ class PlanOutlookRead(FeatureInbound):
     item: IssueId
     outlook: PlanOutlook | None
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"ecos looked whose turn it is in {log.format_item(self.item)}"
+
 
 @kind("plan-outlook-changed")
 class PlanOutlookChanged(Fact):
@@ -28,29 +30,20 @@ class PlanOutlookChanged(Fact):
     item: IssueId
     outlook: PlanOutlook | None
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        # No decision reads an outlook, so a new one supersedes none.
+        if self.outlook:
+            PLAN_OUTLOOKS.put(branch, self.item, self.outlook, None)
+        else:
+            PLAN_OUTLOOKS.discard(branch, self.item)
+
+    def describe(self, log: LogFormatter) -> str:
+        stage = f"the stage {self.outlook.position.condition}" if self.outlook else "no stage"
+        return f"the roll-up of {log.format_item(self.item)} shows {stage}"
+
 
 def decide_outlook(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, PlanOutlookRead):
         return EMPTY_DECISION
     plan = inbound.item
     return Decision((PlanOutlookChanged(plan, inbound.outlook),), (RefreshItemAspect(plan, ROLL_UP_ASPECT),))
-
-
-def _store_outlook(branch: State, fact: PlanOutlookChanged, index: Index, now: Instant) -> None:
-    # No decision reads an outlook, so a new one supersedes none.
-    if fact.outlook:
-        PLAN_OUTLOOKS.put(branch, fact.item, fact.outlook, None)
-    else:
-        PLAN_OUTLOOKS.discard(branch, fact.item)
-
-
-def _describe_change(fact: PlanOutlookChanged, log: LogFormatter) -> str:
-    stage = f"the stage {fact.outlook.position.condition}" if fact.outlook else "no stage"
-    return f"the roll-up of {log.format_item(fact.item)} shows {stage}"
-
-
-FOLDS = (FactFold(PlanOutlookChanged, _store_outlook),)
-LOG_DESCRIPTIONS = (
-    LogDescription(PlanOutlookRead, lambda read, log: f"ecos looked whose turn it is in {log.format_item(read.item)}"),
-    LogDescription(PlanOutlookChanged, _describe_change),
-)

@@ -8,7 +8,7 @@ from functools import partial
 from itertools import count
 
 from bot.basics.errors import Outage
-from bot.basics.vocabulary import IssueId
+from bot.basics.vocabulary import OPERATOR, IssueId
 from bot.crews import port
 from bot.crews.brief import Brief
 from bot.crews.coding_agent import run_coding_agent
@@ -16,7 +16,6 @@ from bot.crews.due_steps import build_crew_result
 from bot.features.plans.drafts.by_agent.steps import ReadingSteps
 from bot.features.plans.drafts.table import Draft, DraftStage
 from bot.features.plans.suggestions.candidate_authors import AuthorScreen
-from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.inputs.name_lookup import list_served_owners
 from bot.orchestrator.jobs.job import Job, Readiness
 from bot.orchestrator.runtime.context import WorkerContext

@@ -3,13 +3,8 @@
 from collections.abc import Iterator
 
 from bot.basics.vocabulary import DAY, Instant, IssueId
-from bot.features.plans.drafts.judging.facts import (
-    JUDGING_TIMES,
-    JudgingBegan,
-    JudgingDue,
-    JudgingEnded,
-    ModelVerdictsRecorded,
-)
+from bot.features.plans.drafts.facts import JUDGING_TIMES
+from bot.features.plans.drafts.judging.facts import JudgingBegan, JudgingDue, JudgingEnded, ModelVerdictsRecorded
 from bot.features.plans.drafts.rule import recheck_auto_update_right, stop_updates_for_lost_right
 from bot.features.plans.drafts.table import LINK_THEORY_SECTIONS, is_section_edited_by_person
 from bot.features.plans.rollup.comment import ROLL_UP_ASPECT

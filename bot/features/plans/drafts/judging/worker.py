@@ -12,6 +12,7 @@ from bot.basics.errors import Outage
 from bot.basics.vocabulary import FOREVER, HOUR, DraftId, Instant, IssueId
 from bot.crews.brief import Brief
 from bot.crews.port import CrewRequest, Finished, Reservation, Step
+from bot.features.plans.drafts.facts import JUDGING_TIMES
 from bot.features.plans.drafts.handlers import make_draft_id
 from bot.features.plans.drafts.judging.brief import (
     MAX_JUDGED_SUGGESTIONS,
@@ -20,7 +21,7 @@ from bot.features.plans.drafts.judging.brief import (
     list_unjudged_items,
     read_verdicts,
 )
-from bot.features.plans.drafts.judging.facts import JUDGING_TIMES, JudgingDue, JudgingEnded
+from bot.features.plans.drafts.judging.facts import JudgingDue, JudgingEnded
 from bot.features.plans.drafts.judging.rules import compute_earliest_judging_time, find_requester
 from bot.features.plans.drafts.table import LINK_THEORY_SECTIONS
 from bot.features.plans.drafts.writers.crew_budgets import CrewBudgets

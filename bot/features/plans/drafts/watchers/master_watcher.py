@@ -6,7 +6,7 @@ nothing about hidden items. Both sides of the comparison are in the state, so th
 
 from bot.basics.vocabulary import FOREVER, Duration, Index, Instant, IssueId
 from bot.features.plans.drafts import stamps
-from bot.features.plans.drafts.facts import StatusMark
+from bot.features.plans.drafts.details import StatusMark, apply_mark_changes
 from bot.features.plans.drafts.inbounds import DraftOutdated, MastersSeen
 from bot.features.plans.drafts.purposes import get_purpose_definition
 from bot.features.plans.drafts.stamps import has_outdated_quotation
@@ -163,7 +163,7 @@ def _is_draft_outdated(draft: Draft, current_marks: tuple[StatusMark, ...], read
     ):
         return True
     _, later_changes = master_progress.diff_marks(
-        master_progress.apply_mark_changes(get_seen_marks(item, state), draft.news), current_marks
+        apply_mark_changes(get_seen_marks(item, state), draft.news), current_marks
     )
     changed_work = {mark.item for mark in later_changes}.intersection(stamps.list_linked_work(item, state))
     return draft.is_master_issue_update and (bool(changed_work) or not readers.is_open(item))

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from hashlib import sha256
 
 from bot.basics.vocabulary import Index, Instant, IssueId
-from bot.features.plans.drafts.facts import Cited
+from bot.features.plans.drafts.details import Cited
 from bot.features.plans.drafts.inbounds import COMPARISON_STEP, SectionDue
 from bot.features.plans.drafts.stamps import list_linked_work, stamp_items
 from bot.features.plans.drafts.table import (

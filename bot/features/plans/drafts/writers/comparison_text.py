@@ -7,7 +7,7 @@ from bot.crews.brief import Brief, PlanLineKind
 from bot.crews.item_results import Found, compute_item_results
 from bot.crews.matching import add_guesses
 from bot.crews.port import Finished
-from bot.features.plans.drafts.facts import LINK_THEORY_ASPECT
+from bot.features.plans.drafts.details import LINK_THEORY_ASPECT
 from bot.features.plans.drafts.table import Draft
 from bot.features.plans.drafts.writers.plan_comparison import (
     MAX_SECTION_CHARS,

@@ -8,14 +8,13 @@ from bot.features.plans.drafts.spending import charge_draft
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.runtime.context import WorkerContext
-from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.draft import ModelUsage
 from bot.record.fact import Fact
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import kind
+from bot.record.log_text import LogFormatter
 from bot.record.payload import Received
 from bot.state.feature_tables.model_usage import get_model_usage_today
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 
 
@@ -30,6 +29,9 @@ class CrewBooked(FeatureInbound):
     booked: ModelUsage
     """What was booked for those calls before. ``spent`` replaces it."""
 
+    def describe(self, log: LogFormatter) -> str:
+        return _describe_booking(self, log)
+
 
 @kind("cost-booked")
 class CostBooked(Fact):
@@ -39,6 +41,12 @@ class CostBooked(Fact):
     spent: ModelUsage
     booked: ModelUsage
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        charge_draft(branch, self.draft, index, now, spent=self.spent, booked=self.booked)
+
+    def describe(self, log: LogFormatter) -> str:
+        return _describe_booking(self, log)
+
 
 def decide_cost_booking(inbound: Inbound, situation: Situation) -> Decision:
     """Book the cost that a crew reported. It counts against the day's budget even if the draft has ended meanwhile."""
@@ -47,17 +55,9 @@ def decide_cost_booking(inbound: Inbound, situation: Situation) -> Decision:
     return Decision((CostBooked(inbound.draft, inbound.spent, inbound.booked),))
 
 
-def _fold_cost_booking(branch: State, fact: CostBooked, index: Index, now: Instant) -> None:
-    charge_draft(branch, fact.draft, index, now, spent=fact.spent, booked=fact.booked)
-
-
 def _describe_booking(booking: CrewBooked | CostBooked, log: LogFormatter) -> str:
     cost = f"{booking.spent.calls} calls and at most {booking.spent.tokens} tokens"
     return f"draft {booking.draft}: {cost} are booked for its next step"
-
-
-FOLD = FactFold(CostBooked, _fold_cost_booking)
-LOG_DESCRIPTIONS = (LogDescription(CrewBooked, _describe_booking), LogDescription(CostBooked, _describe_booking))
 
 
 class CrewBudgets:

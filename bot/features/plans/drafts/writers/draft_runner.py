@@ -22,7 +22,7 @@ from bot.crews.run_budget import add_budget_advice
 from bot.crews.sentences import check_crew_result
 from bot.features.plans.drafts.by_agent.choice import choose_drafting_profile, has_lacked_model
 from bot.features.plans.drafts.by_agent.drafting import AgentDrafting
-from bot.features.plans.drafts.facts import Cited
+from bot.features.plans.drafts.details import Cited
 from bot.features.plans.drafts.inbounds import (
     BRIEF_STEP,
     BRIEF_STEPS,

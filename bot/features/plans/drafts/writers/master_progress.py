@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 
 from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId
-from bot.features.plans.drafts.facts import MasterStatus, StatusMark
+from bot.features.plans.drafts.details import MasterStatus, StatusMark
 from bot.features.plans.drafts.table import get_seen_marks
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.say.audience import Audience, get_other_end
@@ -141,9 +141,3 @@ def diff_marks(
         tuple(mark for mark in changed if mark.master not in masters_in_both),
         tuple(mark for mark in changed if mark.master in masters_in_both),
     )
-
-
-def apply_mark_changes(before: Iterable[StatusMark], changes: Iterable[StatusMark]) -> tuple[StatusMark, ...]:
-    """Return the marks ``before`` with ``changes`` applied. A change without a status removes its mark."""
-    latest = {(mark.master, mark.item): mark for mark in (*before, *changes)}
-    return tuple(latest[key] for key in sorted(latest) if latest[key].status is not None)

@@ -12,7 +12,7 @@ from textwrap import wrap
 from bot.basics.vocabulary import Instant, IssueId, Language
 from bot.crews.brief import Brief, PlanLineKind, TheoryFact
 from bot.crews.port import Finished
-from bot.features.plans.drafts.facts import MasterStatus
+from bot.features.plans.drafts.details import MasterStatus
 from bot.features.plans.drafts.plan_reading import PURPOSES_WITH_SENTENCES
 from bot.features.plans.drafts.table import SECTION_TABLES, Draft, get_seen_marks
 from bot.features.plans.drafts.texts import TEXTS

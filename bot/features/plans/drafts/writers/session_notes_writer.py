@@ -6,7 +6,7 @@ from itertools import count
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import DraftId, TextId
-from bot.features.plans.drafts.facts import QuotedSession
+from bot.features.plans.drafts.details import QuotedSession
 from bot.features.plans.drafts.inbounds import NotesRead
 from bot.features.plans.drafts.proposal_check import fetch_current_section_text
 from bot.features.plans.drafts.table import SECTION_TABLES, Draft

@@ -11,7 +11,7 @@ from bot.crews.brief import Brief, drop_unpaired_finds
 from bot.crews.item_results import Found, PlanItemStatus
 from bot.crews.port import Finished
 from bot.crews.search_words import SEARCH_WORDS_STEP, parse_search_words
-from bot.features.plans.drafts.facts import Cited
+from bot.features.plans.drafts.details import Cited
 from bot.features.plans.drafts.inbounds import COMPARISON_STEP, SEARCH_BRIEF_STEP, make_step_cause
 from bot.features.plans.drafts.proposal_check import fetch_current_section_text
 from bot.features.plans.drafts.stamps import stamp_items

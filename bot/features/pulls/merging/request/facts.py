@@ -6,6 +6,7 @@ from bot.features.pulls.merging.request.landing_facts import store_landing
 from bot.record.detail import FeatureDetail
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.state.feature_tables.merges import (
     MERGE_REQUESTS,
     MergeNote,
@@ -14,7 +15,6 @@ from bot.state.feature_tables.merges import (
     RequestedPull,
     StopRecheck,
 )
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 
 REQUEST_LIFETIME = DAY
@@ -41,6 +41,11 @@ class MergeCalled(FeatureInbound):
     """The request, or ``None`` for a cancellation."""
     pulls: tuple[IssueId, ...] = ()
     """The pull requests of ``item``, for a cancellation."""
+
+    def describe(self, log: LogFormatter) -> str:
+        if self.request is None:
+            return f"somebody cancelled the merge of {log.format_item(self.item)}"
+        return f"{self.request.by.login} asked to merge {log.format_item(self.item)}"
 
 
 @kind("merge-step-due")
@@ -70,6 +75,9 @@ class MergeStepDue(FeatureInbound):
     """The newest commit of the base, if it is time to merge ``pull``."""
     merge_commit: str = ""
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"the merge of {log.format_item(self.pull)} has a next step"
+
 
 @kind("merge-wait-changed")
 class MergeWaitChanged(FeatureInbound):
@@ -82,12 +90,18 @@ class MergeWaitChanged(FeatureInbound):
     recheck: StopRecheck | None = None
     """What a new request would find, if ``pull`` has stopped."""
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"the merge of {log.format_item(self.pull)} waits for something else"
+
 
 @kind("merge-report-due")
 class MergeReportDue(FeatureInbound):
     """Reports that no pull request of the request for ``item`` waits any more, so its result can be posted."""
 
     item: IssueId
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"nothing of {log.format_item(self.item)} waits to merge"
 
 
 @kind("merge-requested")
@@ -96,6 +110,21 @@ class MergeRequested(Fact):
 
     item: IssueId
     request: MergeRequest
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        for item, request in list(MERGE_REQUESTS.of(branch).items()):
+            if request.is_reported and request.at + RESULT_RETENTION < now:
+                MERGE_REQUESTS.drop(branch, item, index)
+        pulls = []
+        for requested in self.request.pulls:
+            # The merge of a request that this one replaces may be on its way to GitHub.
+            earlier = _find_waiting_pull(self.item, requested.pull, branch)
+            pulls.append(replace(requested, judged_base=earlier.judged_base) if earlier else requested)
+        MERGE_REQUESTS.put(branch, self.item, replace(self.request, pulls=tuple(pulls), entry=index), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        pulls = (f"{log.format_item(requested.pull)} at {requested.head[:7]}" for requested in self.request.pulls)
+        return f"ecos is to merge for {self.request.by.login}: {', '.join(pulls)}"
 
 
 @kind("merge-head-moved")
@@ -108,6 +137,17 @@ class MergeHeadMoved(Fact):
     merges_base: bool = False
     """Whether the commit merges the base. Otherwise it moves pins."""
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if requested := _find_waiting_pull(self.item, self.pull, branch):
+            # The checks of the new commit need time to appear. A draft is still to be marked as ready.
+            ready_at = now if requested.ready_at else requested.ready_at
+            pins = requested.pins if self.merges_base else ()
+            moved = replace(requested, head=self.head, pins=pins, ready_at=ready_at)
+            store_requested_pull(branch, self.item, moved, index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the merge of {log.format_item(self.pull)} covers {self.head[:7]}, as announced"
+
 
 @kind("merge-ended")
 class MergeEnded(Fact):
@@ -118,6 +158,15 @@ class MergeEnded(Fact):
     stage: MergeStage
     note: MergeNote | None = None
     merge_commit: str = ""
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if requested := _find_waiting_pull(self.item, self.pull, branch):
+            ended = replace(requested, stage=self.stage, note=self.note, merge_commit=self.merge_commit)
+            store_requested_pull(branch, self.item, ended, index)
+            store_landing(branch, self.item, ended, index, now)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the merge of {log.format_item(self.pull)} has ended: {self.stage}"
 
 
 @kind("merge-wait-noted")
@@ -130,6 +179,21 @@ class MergeWaitNoted(Fact):
     recheck: StopRecheck | None = None
     """What a new request would find, if ``pull`` has stopped."""
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if requested := _find_waiting_pull(self.item, self.pull, branch):
+            store_requested_pull(branch, self.item, replace(requested, note=self.note), index)
+        elif self.recheck and (request := MERGE_REQUESTS.of(branch).get(self.item)):
+            for stopped in request.pulls:
+                if stopped.pull == self.pull and stopped.has_stopped:
+                    store_requested_pull(branch, self.item, replace(stopped, recheck=self.recheck), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        subject = f"the merge of {log.format_item(self.pull)}"
+        if self.recheck is None:
+            return f"{subject} waits: {self.note.cause if self.note else 'a moment'}"
+        is_mended = self.recheck.stage is MergeStage.WAITING
+        return f"what stopped {subject} is gone" if is_mended else f"{subject} would now stop: {self.recheck.stage}"
+
 
 @kind("merge-cleared")
 class MergeCleared(Fact):
@@ -139,12 +203,26 @@ class MergeCleared(Fact):
     pull: IssueId
     base_commit: str
 
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if requested := _find_waiting_pull(self.item, self.pull, branch):
+            store_requested_pull(branch, self.item, replace(requested, judged_base=self.base_commit), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{log.format_item(self.pull)} may be merged into {self.base_commit[:7]}"
+
 
 @kind("merge-reported")
 class MergeReported(Fact):
     """Records that the result of the request for ``item`` has been reported."""
 
     item: IssueId
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if request := MERGE_REQUESTS.of(branch).get(self.item):
+            MERGE_REQUESTS.put(branch, self.item, replace(request, is_reported=True), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"the merge of {log.format_item(self.item)} is reported"
 
 
 def find_requested_pull(item: IssueId, requested_at: Instant, pull: IssueId, state: State) -> RequestedPull | None:
@@ -162,64 +240,7 @@ def store_requested_pull(branch: State, item: IssueId, changed: RequestedPull, i
     MERGE_REQUESTS.put(branch, item, replace(request, pulls=pulls), index)
 
 
-def _store_request(branch: State, fact: MergeRequested, index: Index, now: Instant) -> None:
-    for item, request in list(MERGE_REQUESTS.of(branch).items()):
-        if request.is_reported and request.at + RESULT_RETENTION < now:
-            MERGE_REQUESTS.drop(branch, item, index)
-    pulls = []
-    for requested in fact.request.pulls:
-        # The merge of a request that this one replaces may be on its way to GitHub.
-        earlier = _find_waiting_pull(fact.item, requested.pull, branch)
-        pulls.append(replace(requested, judged_base=earlier.judged_base) if earlier else requested)
-    MERGE_REQUESTS.put(branch, fact.item, replace(fact.request, pulls=tuple(pulls), entry=index), index)
-
-
 def _find_waiting_pull(item: IssueId, pull: IssueId, state: State) -> RequestedPull | None:
     request = MERGE_REQUESTS.of(state).get(item)
     waiting = request.waiting_pulls if request else ()
     return next((requested for requested in waiting if requested.pull == pull), None)
-
-
-def _store_stage(branch: State, fact: MergeEnded, index: Index, now: Instant) -> None:
-    if requested := _find_waiting_pull(fact.item, fact.pull, branch):
-        ended = replace(requested, stage=fact.stage, note=fact.note, merge_commit=fact.merge_commit)
-        store_requested_pull(branch, fact.item, ended, index)
-        store_landing(branch, fact.item, ended, index, now)
-
-
-def _store_wait(branch: State, fact: MergeWaitNoted, index: Index, now: Instant) -> None:
-    if requested := _find_waiting_pull(fact.item, fact.pull, branch):
-        store_requested_pull(branch, fact.item, replace(requested, note=fact.note), index)
-    elif fact.recheck and (request := MERGE_REQUESTS.of(branch).get(fact.item)):
-        for stopped in request.pulls:
-            if stopped.pull == fact.pull and stopped.has_stopped:
-                store_requested_pull(branch, fact.item, replace(stopped, recheck=fact.recheck), index)
-
-
-def _store_judged_base(branch: State, fact: MergeCleared, index: Index, now: Instant) -> None:
-    if requested := _find_waiting_pull(fact.item, fact.pull, branch):
-        store_requested_pull(branch, fact.item, replace(requested, judged_base=fact.base_commit), index)
-
-
-def _store_head(branch: State, fact: MergeHeadMoved, index: Index, now: Instant) -> None:
-    if requested := _find_waiting_pull(fact.item, fact.pull, branch):
-        # The checks of the new commit need time to appear. A draft is still to be marked as ready.
-        ready_at = now if requested.ready_at else requested.ready_at
-        pins = requested.pins if fact.merges_base else ()
-        moved = replace(requested, head=fact.head, pins=pins, ready_at=ready_at)
-        store_requested_pull(branch, fact.item, moved, index)
-
-
-def _mark_request_reported(branch: State, fact: MergeReported, index: Index, now: Instant) -> None:
-    if request := MERGE_REQUESTS.of(branch).get(fact.item):
-        MERGE_REQUESTS.put(branch, fact.item, replace(request, is_reported=True), index)
-
-
-FOLDS = (
-    FactFold(MergeRequested, _store_request),
-    FactFold(MergeHeadMoved, _store_head),
-    FactFold(MergeWaitNoted, _store_wait),
-    FactFold(MergeCleared, _store_judged_base),
-    FactFold(MergeEnded, _store_stage),
-    FactFold(MergeReported, _mark_request_reported),
-)

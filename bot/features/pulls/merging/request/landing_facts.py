@@ -4,12 +4,11 @@ from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
+from bot.record.log_text import LogFormatter
 from bot.state.feature_tables.landings import LANDINGS, OWN_MERGES, BranchObservation, Landing, OwnMerge
 from bot.state.feature_tables.merges import MERGE_REQUESTS, RequestedPull
-from bot.state.fold.facts import FactFold
 from bot.state.model import State
 
 
@@ -21,6 +20,9 @@ class LandingInspected(FeatureInbound):
     findings: BranchObservation | None
     """``None`` if the merge no longer matters."""
 
+    def describe(self, log: LogFormatter) -> str:
+        return f"ecos looked at the base branch after the merge of {log.format_item(self.item)}"
+
 
 @kind("landing-observed")
 class LandingObserved(Fact):
@@ -28,6 +30,17 @@ class LandingObserved(Fact):
 
     item: IssueId
     findings: BranchObservation | None
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        if self.findings is None:
+            LANDINGS.drop(branch, self.item, index)
+            return
+        landing = LANDINGS.of(branch).get(self.item) or Landing(now, index, self.findings)
+        LANDINGS.put(branch, self.item, replace(landing, observation=self.findings), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        health = self.findings.health if self.findings else "no longer watched"
+        return f"the base branch after the merge of {log.format_item(self.item)} is {health}"
 
 
 def decide_landing(inbound: Inbound, situation: Situation) -> Decision:
@@ -56,26 +69,3 @@ def store_landing(branch: State, asked: IssueId, requested: RequestedPull, index
         if 0 < len(others) < len(request.pulls):
             landing = replace(landing, plan=item, others=others)
     LANDINGS.put(branch, requested.pull, landing, index)
-
-
-def _store_observation(branch: State, fact: LandingObserved, index: Index, now: Instant) -> None:
-    if fact.findings is None:
-        LANDINGS.drop(branch, fact.item, index)
-        return
-    landing = LANDINGS.of(branch).get(fact.item) or Landing(now, index, fact.findings)
-    LANDINGS.put(branch, fact.item, replace(landing, observation=fact.findings), index)
-
-
-def _describe_observation(fact: LandingObserved, log: LogFormatter) -> str:
-    health = fact.findings.health if fact.findings else "no longer watched"
-    return f"the base branch after the merge of {log.format_item(fact.item)} is {health}"
-
-
-FOLDS = (FactFold(LandingObserved, _store_observation),)
-LOG_DESCRIPTIONS = (
-    LogDescription(
-        LandingInspected,
-        lambda read, log: f"ecos looked at the base branch after the merge of {log.format_item(read.item)}",
-    ),
-    LogDescription(LandingObserved, _describe_observation),
-)

@@ -4,11 +4,11 @@ from bot.basics.vocabulary import IssueId
 from bot.orchestrator.act.issue_state import define_state_write
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription
 from bot.record.action import Action
 from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import kind
+from bot.record.log_text import LogFormatter
 from bot.record.snapshots import Actor
 
 
@@ -18,6 +18,9 @@ class PlanClosingCalled(FeatureInbound):
 
     item: IssueId
     by: Actor
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"{self.by.login} asked to close {log.format_item(self.item)}"
 
 
 @kind("close-merged-plan")
@@ -37,7 +40,4 @@ WRITE = define_state_write(
     CloseMergedPlan,
     is_due=lambda action, audience: audience.is_open(action.item),
     describe=lambda action, log: f"close {log.format_item(action.item)}, whose work is merged",
-)
-LOG_DESCRIPTION = LogDescription(
-    PlanClosingCalled, lambda call, log: f"{call.by.login} asked to close {log.format_item(call.item)}"
 )

@@ -43,9 +43,9 @@ from bot.github.writes.classify import MIN_RETRY_DELAY, RetryLater, compute_retr
 from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
 from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.log_text import LogFormatter
 from bot.record.action import Action
 from bot.record.kind import kind
+from bot.record.log_text import LogFormatter
 from bot.record.payload import Done
 from bot.record.policy import MergeMethod
 from bot.state.feature_tables.branches import find_base

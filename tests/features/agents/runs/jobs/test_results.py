@@ -165,7 +165,7 @@ async def test_report_that_the_releases_exist_ends_only_the_wait_for_them(stage,
     await kind.record_result(caller, PIN_LEASE, ReportPins(PROFILE, "acme/api#9", "head"))
 
     for call in kind.calls.submitted:
-        apply_fact(caller.state, PinsHeldUp(PULL, call.obstacle), 1, NOW)
+        apply_fact(PinsHeldUp(PULL, call.obstacle), caller.state, 1, NOW)
     assert find_pin_stage(PULL, "head", caller.state) == after
     assert (find_pin_obstacle(PULL, "head", caller.state) is None) is (after == "due")
 

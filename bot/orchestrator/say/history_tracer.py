@@ -1,0 +1,29 @@
+"""Lets ``ecos why`` find the history of things that a feature names, such as drafts."""
+
+from collections.abc import Callable, Iterable
+
+from bot.basics.record import Record
+from bot.basics.registry import Registry
+from bot.basics.vocabulary import IssueId
+from bot.log.history import HistoryReader
+from bot.record.entry import Entry
+from bot.record.log_text import LogFormatter
+
+
+class TracedHistory(Record):
+    """The history of one named thing for ``ecos why``: its log entries, and the lines that describe it to people."""
+
+    entries: tuple[Entry, ...]
+    lines: Iterable[str]
+
+
+class HistoryTracer(Record):
+    """Lets ``ecos why`` find the history of a feature's things that have a name of their own."""
+
+    named: Callable[[str, HistoryReader, LogFormatter], TracedHistory | None]
+    """Finds the history of a thing by its name."""
+    at: Callable[[IssueId, HistoryReader, LogFormatter], Iterable[str]]
+    """Describes all such things at an item."""
+
+
+HISTORY_TRACERS = Registry[HistoryTracer]()
