@@ -14,8 +14,8 @@ from time import monotonic, thread_time
 from typing import cast
 
 import structlog
+from cachetools import FIFOCache
 
-from bot.basics.bounded_cache import BoundedCache
 from bot.basics.vocabulary import Index, Instant, IssueId, TextId
 from bot.dashboard.page import BotParts, Viewer
 from bot.dashboard.threads import SharedTasks, run_in_thread
@@ -83,8 +83,8 @@ class PageCache:
     def __init__(self, parts: BotParts) -> None:
         self._parts = parts
         self._titles = parts.get_shared(TitleCache)
-        self._slots: defaultdict[str, BoundedCache[Hashable, _CacheSlot]] = defaultdict(
-            lambda: BoundedCache(MAX_RESULTS_PER_KIND)
+        self._slots: defaultdict[str, FIFOCache[Hashable, _CacheSlot]] = defaultdict(
+            lambda: FIFOCache(MAX_RESULTS_PER_KIND)
         )
         self._shared_tasks = SharedTasks[_CachedResult](max_concurrent=2)
         self._refresh_lock = asyncio.Lock()
@@ -107,9 +107,11 @@ class PageCache:
         state = viewer.audience.state
         slots = self._slots[kind]
         key = (name, frozenset(state.repositories), frozenset(state.include_unreachable_repos().repositories))
-        slot = slots.pop(key) or _CacheSlot()
-        for dropped_slot in slots.put(key, slot):
+        slot = slots.pop(key, None) or _CacheSlot()
+        if len(slots) == slots.maxsize:
+            _, dropped_slot = slots.popitem()
             dropped_slot.due = None
+        slots[key] = slot
         while (result := slot.result) is None or not self._is_usable(result, slot, viewer):
             slot.due = None
             result = await self._shared_tasks.run(slot, partial(self._compute_and_store, slot, viewer, compute))

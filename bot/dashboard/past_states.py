@@ -10,7 +10,8 @@ from copy import replace
 from functools import partial
 from pathlib import Path
 
-from bot.basics.bounded_cache import BoundedCache
+from cachetools import FIFOCache
+
 from bot.basics.errors import Outage, UserMistake
 from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.dashboard import replay
@@ -38,7 +39,7 @@ class PastStates:
     def __init__(self, parts: BotParts) -> None:
         self._ledger = parts.ledger
         self._parts = parts
-        self._cached_states = BoundedCache[tuple[IssueId, Index], State](MAX_CACHED_STATES)
+        self._cached_states = FIFOCache[tuple[IssueId, Index], State](MAX_CACHED_STATES)
         self._shared_tasks = SharedTasks[State](max_concurrent=1)
         self._pending_slots = asyncio.Semaphore(MAX_PENDING_REPLAYS)
         self._spare_process: ChildProcess | None = None
@@ -74,7 +75,7 @@ class PastStates:
     async def _replay_and_cache(self, master: IssueId, upto: Index) -> State:
         state = await self._replay_log(master, upto)
         state = trust_unknown_writers(state) if is_filled_by_scan(self._parts.state) else state
-        self._cached_states.put((master, upto), state)
+        self._cached_states[master, upto] = state
         return state
 
     async def _replay_log(self, master: IssueId, upto: Index) -> State:

@@ -11,7 +11,8 @@ https://docs.github.com/rest/using-the-rest-api/best-practices-for-using-the-res
 import re
 from collections.abc import Hashable, Mapping
 
-from bot.basics.bounded_cache import BoundedCache
+from cachetools import LRUCache
+
 from bot.basics.record import Record
 from bot.github.http import decode_json
 from bot.github.port import NOT_MODIFIED_HEADER, Call, GitHubAnswer
@@ -35,7 +36,7 @@ class EtagCache:
     """
 
     def __init__(self, max_bytes: int = 16_000_000) -> None:
-        self._responses = BoundedCache[Hashable, CachedResponse](max_bytes, _estimate_entry_bytes)
+        self._responses = LRUCache[Hashable, CachedResponse](max_bytes, _estimate_entry_bytes)
 
     def find_likely_answer(self, call: Call, url: str) -> CachedResponse | None:
         """Return the answer whose ETag to send with ``call``, unless its caller has an ETag."""
@@ -54,13 +55,13 @@ class EtagCache:
             self.put(_make_empty_list_key(call), answer)
 
     def get(self, key: Hashable) -> CachedResponse | None:
-        return self._responses.get_and_renew(key)
+        return self._responses.get(key)
 
     def put(self, key: Hashable, answer: CachedResponse) -> None:
         """Store ``answer``, unless it alone would take more than a quarter of the cache."""
-        self._responses.pop(key)
-        if _estimate_entry_bytes(answer) * 4 <= self._responses.max_size:
-            self._responses.put(key, answer)
+        self._responses.pop(key, None)
+        if _estimate_entry_bytes(answer) * 4 <= self._responses.maxsize:
+            self._responses[key] = answer
 
 
 def _make_empty_list_key(call: Call) -> Hashable:

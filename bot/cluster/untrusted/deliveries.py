@@ -10,8 +10,8 @@ from collections.abc import Callable, Coroutine
 from contextlib import suppress
 
 import structlog
+from cachetools import FIFOCache
 
-from bot.basics.bounded_cache import BoundedCache
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import AttemptId, DeliveryId
 from bot.github.port import Call, GitHub
@@ -51,8 +51,8 @@ class DeliveryCache:
         """For each recent read of the list, the time at which it ended and its newest attempt."""
         self._seen_up_to: AttemptId | None = None
         """All attempts up to this one have been seen."""
-        self._attempts = BoundedCache[DeliveryId, DeliveryAttempt](MAX_CACHED_DELIVERIES)
-        self._payloads = BoundedCache[DeliveryId, asyncio.Task[bytes | Outage]](MAX_CACHED_PAYLOADS)
+        self._attempts = FIFOCache[DeliveryId, DeliveryAttempt](MAX_CACHED_DELIVERIES)
+        self._payloads = FIFOCache[DeliveryId, asyncio.Task[bytes | Outage]](MAX_CACHED_PAYLOADS)
         self._refresh_requested = asyncio.Event()
         self.last_error: str | None = None
         """The reason why the last read of the list failed, or None if it succeeded."""
@@ -75,7 +75,7 @@ class DeliveryCache:
         async def return_payload() -> bytes | Outage:
             return payload
 
-        self._attempts.put(attempt.delivery, attempt)
+        self._attempts[attempt.delivery] = attempt
         self._start_loading_payload(attempt.delivery, return_payload)
 
     async def load_payload(self, attempt: DeliveryAttempt) -> bytes:
@@ -87,7 +87,7 @@ class DeliveryCache:
         self._start_loading_payload(delivery, lambda: self._fetch_payload(attempt))
         payload = await asyncio.shield(self._payloads[delivery])
         if isinstance(payload, Outage):
-            self._payloads.pop(delivery)
+            self._payloads.pop(delivery, None)
             raise payload
         return payload
 
@@ -121,14 +121,14 @@ class DeliveryCache:
         for attempt in reversed(attempts):
             if attempt.delivery not in self._attempts:
                 self._on_listed(attempt)
-            self._attempts.put(attempt.delivery, attempt)
+            self._attempts[attempt.delivery] = attempt
 
     def _start_loading_payload(
         self, delivery: DeliveryId, read: Callable[[], Coroutine[None, None, bytes | Outage]]
     ) -> None:
         """Start a task that reads the payload, unless the cache has one for ``delivery``."""
         if delivery not in self._payloads:
-            self._payloads.put(delivery, asyncio.create_task(read()))
+            self._payloads[delivery] = asyncio.create_task(read())
 
     async def _fetch_recent_attempts(self) -> list[DeliveryAttempt]:
         """Fetch the attempts, newest first, down to the page below which all have been seen. Raises Outage."""

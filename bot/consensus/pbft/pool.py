@@ -5,9 +5,9 @@ Each member can fill only its own share of the pool.
 
 from collections import Counter, OrderedDict, defaultdict
 
+from cachetools import FIFOCache
 from msgspec import Struct, field
 
-from bot.basics.bounded_cache import BoundedCache
 from bot.consensus.pbft.messages import Digest, Request
 from bot.consensus.pbft.options import Options
 from bot.consensus.quorum import NodeId
@@ -50,8 +50,8 @@ class RequestPool:
         self.outgoing_refusals: dict[Digest, str] = {}
         """The refusals that go out with the next message, with their reasons."""
         self._options = options
-        self._approvals: dict[NodeId, BoundedCache[Digest, None]] = defaultdict(
-            lambda: BoundedCache(MAX_APPROVALS_PER_REPLICA)
+        self._approvals: dict[NodeId, FIFOCache[Digest, None]] = defaultdict(
+            lambda: FIFOCache(MAX_APPROVALS_PER_REPLICA)
         )
         self._count_by_origin: Counter[NodeId] = Counter()
         self._bytes_by_origin: Counter[NodeId] = Counter()
@@ -75,10 +75,10 @@ class RequestPool:
             self.awaiting_base.pop(digest, None)
             self.ready.pop(digest, None)
         for approvals in self._approvals.values():
-            approvals.pop(digest)
+            approvals.pop(digest, None)
 
     def record_approval(self, digest: Digest, replica: NodeId) -> None:
-        self._approvals[replica].put(digest, None)
+        self._approvals[replica][digest] = None
 
     def is_approved_by(self, digest: Digest, replica: NodeId) -> bool:
         return digest in self._approvals[replica]

@@ -3,13 +3,15 @@
 import asyncio
 import sys
 from collections.abc import Awaitable, Callable, Hashable
+from contextlib import suppress
 from copy import replace
 from dataclasses import dataclass
 from functools import partial
 from hashlib import sha256
 from typing import Any, cast
 
-from bot.basics.bounded_cache import BoundedCache
+from cachetools import LRUCache
+
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import InstallationId, IssueId, RepoId, RepoName
 from bot.dashboard.page import BotParts
@@ -90,7 +92,7 @@ class DiffFetcher:
 
     def __init__(self, parts: BotParts) -> None:
         self._parts = parts
-        self._cache = BoundedCache[Hashable, Any](MAX_CACHED_BYTES, _estimate_bytes)
+        self._cache = LRUCache[Hashable, Any](MAX_CACHED_BYTES, _estimate_bytes)
         self._shared_tasks = SharedTasks[Any](max_concurrent=4)
 
     async def fetch_branch(self, pull: IssueId) -> BranchChanges:
@@ -104,7 +106,7 @@ class DiffFetcher:
         """Forget the cached head of ``pull``, unless it is ``head``. With polling, ecos hears of a push late."""
         key = self._build_head_key(pull)
         if (ends := self._cache.get(key)) and ends.head.sha != head:
-            self._cache.pop(key)
+            self._cache.pop(key, None)
 
     def _build_head_key(self, pull: IssueId) -> Hashable:
         return pull, self._parts.state.head_commits.get(pull), self._parts.now() // HEAD_CACHE_MS
@@ -162,12 +164,13 @@ class DiffFetcher:
 
         async def fetch_and_cache() -> Result:
             result = await fetch()
-            self._cache.put(key, result)
+            with suppress(ValueError):  # larger than the whole cache
+                self._cache[key] = result
             return result
 
         if key not in self._cache:
             return cast("Result", await self._shared_tasks.run(key, fetch_and_cache))
-        return cast("Result", self._cache.get_and_renew(key))
+        return cast("Result", self._cache[key])
 
     async def _fetch_base_and_head(self, pull: IssueId) -> PullCommitRange:
         call = build_pull_commit_range_call(*self._locate_repository(pull.repo), pull.number)

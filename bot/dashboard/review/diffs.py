@@ -1,19 +1,20 @@
 """Turns GitHub's patches into the lines that a page shows: cut, highlighted, and with nothing invisible."""
 
 from collections.abc import Iterator
+from contextlib import suppress
 from functools import cache, lru_cache
 from hashlib import sha256
 from itertools import islice
 from pathlib import PurePosixPath
 from threading import Lock
 
+from cachetools import LRUCache
 from pygments.lexer import Lexer
 from pygments.lexers import get_lexer_for_filename
 from pygments.util import ClassNotFound
 from unidiff.errors import UnidiffParseError
 from unidiff.patch import PatchSet
 
-from bot.basics.bounded_cache import BoundedCache
 from bot.dashboard.hidden_characters import mark_hidden_characters, reveal_hidden_characters
 from bot.dashboard.review.diff_data import DiffLine, FileDiff, LineKind, Omission
 from bot.dashboard.review.word_changes import mark_changed_words
@@ -44,7 +45,7 @@ def _estimate_bytes(lines: tuple[DiffLine, ...]) -> int:
     return pieces + 250 * (len(lines) + 1)
 
 
-_cached_lines = BoundedCache[bytes, tuple[DiffLine, ...]](MAX_CACHED_LINE_BYTES, _estimate_bytes)
+_cached_lines = LRUCache[bytes, tuple[DiffLine, ...]](MAX_CACHED_LINE_BYTES, _estimate_bytes)
 _cache_lock = Lock()
 
 
@@ -78,15 +79,15 @@ def _read_patch(file: ChangedFile, max_lines: int) -> tuple[DiffLine, ...]:
     """Return the first lines of the file's patch, or none if it is malformed."""
     key = sha256(ascii((file.filename, file.patch, max_lines)).encode()).digest()
     with _cache_lock:
-        if cached := _cached_lines.get_and_renew(key):
+        if cached := _cached_lines.get(key):
             return cached
     try:
         parsed = [*islice(_parse_patch_lines(file.filename, file.patch or ""), max_lines)]
     except UnidiffParseError:
         return ()
     lines = mark_changed_words(parsed)
-    with _cache_lock:
-        _cached_lines.put(key, lines)
+    with _cache_lock, suppress(ValueError):  # larger than the whole cache
+        _cached_lines[key] = lines
     return lines
 
 

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import msgspec
 import structlog
+from cachetools import FIFOCache
 
-from bot.basics.bounded_cache import BoundedCache
 from bot.basics.errors import Outage, UserMistake
 from bot.basics.vocabulary import IssueId, ItemState, RepoId
 from bot.dashboard.page import BotParts, Viewer
@@ -42,7 +42,7 @@ class NoteStore:
     def __init__(self, parts: BotParts) -> None:
         self._parts = parts
         self._folder = parts.data_dir / "review-notes" if parts.data_dir else None
-        self._notes_without_folder = BoundedCache[Path, bytes](MAX_NOTES_PER_VIEWER)
+        self._notes_without_folder = FIFOCache[Path, bytes](MAX_NOTES_PER_VIEWER)
 
     def load[Note](self, kind: NoteKind[Note], viewer: Viewer, plan: IssueId) -> Note:
         """Return the viewer's note on ``plan``, or an empty one. Raises Outage."""
@@ -72,7 +72,7 @@ class NoteStore:
             raise UserMistake(message("This form is too long. Go back and shorten it."))
         name = _name_file(kind, viewer, plan)
         if self._folder is None:
-            self._notes_without_folder.put(name, encoded)
+            self._notes_without_folder[name] = encoded
             return
         path = self._folder / name
         try:

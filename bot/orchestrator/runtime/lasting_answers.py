@@ -1,6 +1,7 @@
 """Keeps GitHub's answers about what cannot change, so that a worker that polls does not ask again each time."""
 
-from bot.basics.bounded_cache import BoundedCache
+from cachetools import LRUCache
+
 from bot.basics.vocabulary import HOUR, Instant
 from bot.github.port import Call, GitHubAnswer, Outcome
 
@@ -13,10 +14,10 @@ class LastingAnswers:
     """The answers to the latest calls that are marked with ``is_lasting``."""
 
     def __init__(self) -> None:
-        self._answers = BoundedCache[Call, tuple[GitHubAnswer, Instant]](MAX_ANSWERS)
+        self._answers = LRUCache[Call, tuple[GitHubAnswer, Instant]](MAX_ANSWERS)
 
     def find_answer(self, call: Call, now: Instant) -> GitHubAnswer | None:
-        kept = self._answers.get_and_renew(call) if call.is_lasting else None
+        kept = self._answers.get(call) if call.is_lasting else None
         if kept is None:
             return None
         answer, received_at = kept
@@ -24,4 +25,4 @@ class LastingAnswers:
 
     def remember(self, call: Call, outcome: Outcome, now: Instant) -> None:
         if call.is_lasting and isinstance(outcome, GitHubAnswer) and outcome.status in (200, 404):
-            self._answers.put(call, (outcome, now))
+            self._answers[call] = (outcome, now)

@@ -1,12 +1,14 @@
 """Fetches and caches the unresolved comments that were written on the lines of pull requests on GitHub."""
 
+from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
+
+from cachetools import FIFOCache
 
 from bot.api.caller import Caller
 from bot.api.comments import is_by_ecos, is_by_person, is_worth_reading
 from bot.api.remarks import list_remarks
-from bot.basics.bounded_cache import BoundedCache
 from bot.basics.vocabulary import IssueId, IssueRef
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import BotParts
@@ -47,7 +49,7 @@ class CommentFetcher:
 
     def __init__(self, parts: BotParts) -> None:
         self._parts = parts
-        self._cache = BoundedCache[IssueId, PullComments](MAX_CACHED_CHARS, PullComments.count_chars)
+        self._cache = FIFOCache[IssueId, PullComments](MAX_CACHED_CHARS, PullComments.count_chars)
         self._shared_tasks = SharedTasks[None](max_concurrent=4)
 
     def get_comments(self, pull: IssueId) -> PullComments:
@@ -76,7 +78,9 @@ class CommentFetcher:
         shown = sorted(newest_first[:MAX_COMMENTS_PER_PULL], key=lambda comment: comment.id)
         rows = [await _describe_comment(comment, pull, ref, operator) for comment in shown]
         is_complete = "line_comments" not in reader.missing and len(shown) == len(newest_first)
-        self._cache.put(pull, PullComments(tuple(rows), is_complete, version))
+        self._cache.pop(pull, None)
+        with suppress(ValueError):  # larger than the whole cache
+            self._cache[pull] = PullComments(tuple(rows), is_complete, version)
 
 
 def _has_words(comment: LineComment, pull: IssueId, state: State) -> bool:

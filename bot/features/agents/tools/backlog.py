@@ -12,10 +12,11 @@ from heapq import nsmallest
 from itertools import chain
 from operator import itemgetter
 
+from cachetools import FIFOCache
+
 from bot.api.arguments import ItemRow
 from bot.api.caller import Caller
 from bot.api.staleness import StalenessChecker
-from bot.basics.bounded_cache import BoundedCache
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.features.agents.claims.barriers import AgentBarrier, BarrierChecker
 from bot.features.agents.claims.offers import OFFERS, find_offer_end_reason
@@ -53,7 +54,7 @@ class RankedBacklog:
     """
 
     def __init__(self, freshness: FreshnessTracker | None = None) -> None:
-        self._boards = BoundedCache[frozenset[RepoId], StatusBoard](MAX_CACHED_BOARDS)
+        self._boards = FIFOCache[frozenset[RepoId], StatusBoard](MAX_CACHED_BOARDS)
         self.waiting_calls = WaitingCalls()
         self.stale_work = StalenessChecker(freshness)
         if freshness is not None:
@@ -160,9 +161,9 @@ class RankedBacklog:
         """Return the board for the repositories that the caller sees, taken from the cache and brought up to date."""
         state = caller.state
         now = caller.ports.now()
-        board = self._boards.pop(caller.sees) or StatusBoard(state, caller.sees, now)
+        board = self._boards.pop(caller.sees, None) or StatusBoard(state, caller.sees, now)
         board.update_to_state(state, now)
-        self._boards.put(caller.sees, board)
+        self._boards[caller.sees] = board
         return board
 
     def on_entry_folded(self, before: State, after: State, payload: Payload | None) -> None:
@@ -175,7 +176,7 @@ class RankedBacklog:
             for sees, board in [*self._boards.items()]:
                 board.touched_items.update(touched_items)
                 if len(board.touched_items) > MAX_PENDING_BOARD_CHANGES:
-                    self._boards.pop(sees)
+                    self._boards.pop(sees, None)
 
     @contextmanager
     def mark_claim_pending(self, item: IssueId) -> Iterator[None]:

@@ -5,7 +5,8 @@ Reports contain the output of agents, so they never enter the log.
 
 from pathlib import Path
 
-from bot.basics.bounded_cache import BoundedCache
+from cachetools import FIFOCache
+
 from bot.basics.errors import Outage
 from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Instant, IssueId
@@ -44,8 +45,8 @@ class ReportStore:
     """Holds the latest report for each issue in memory, and drops the oldest report when it is full."""
 
     def __init__(self) -> None:
-        self._latest_by_issue = BoundedCache[IssueId, Report](MAX_STORED_REPORTS)
-        self._items_with_known_secrets = BoundedCache[IssueId, None](MAX_STORED_REPORTS)
+        self._latest_by_issue = FIFOCache[IssueId, Report](MAX_STORED_REPORTS)
+        self._items_with_known_secrets = FIFOCache[IssueId, None](MAX_STORED_REPORTS)
         """The issues of whose attempt this process has missed no fingerprint."""
         self._saved_outputs: SavedOutputs | None = None
         self.transcripts: TranscriptStore | None = None
@@ -78,7 +79,7 @@ class ReportStore:
             return
         for item, report in [*self._latest_by_issue.items()]:
             if item.repo == place.repo and (not place.number or item.number == place.number):
-                self._latest_by_issue.put(item, replace(report, is_erased=True))
+                self._latest_by_issue[item] = replace(report, is_erased=True)
         for store in (self._saved_outputs, self.transcripts):
             if store:
                 store.erase(place)
@@ -92,7 +93,7 @@ class ReportStore:
 
     def note_start(self, item: IssueId) -> None:
         """Note that a runner has got its spec from this process. It sends its fingerprints before its agent starts."""
-        self._items_with_known_secrets.put(item, None)
+        self._items_with_known_secrets[item] = None
 
     def count_fingerprints(self, item: IssueId) -> int:
         report = self.get(item)
@@ -106,12 +107,12 @@ class ReportStore:
         return report.fingerprints if report else ()
 
     def put(self, report: Report) -> None:
-        previous = self._latest_by_issue.pop(report.item)
+        previous = self._latest_by_issue.pop(report.item, None)
         known = previous.fingerprints if previous and previous.token == report.token else ()
         start, page = report.fingerprint_offset, report.fingerprints
         is_last_page = len(page) < MAX_FINGERPRINTS
         if is_last_page and start <= len(known):
-            self._items_with_known_secrets.put(report.item, None)
+            self._items_with_known_secrets[report.item] = None
         later_pages = () if is_last_page else known[start + len(page) :]
         report = replace(report, fingerprints=known[:start] + page + later_pages, fingerprint_offset=0)
         if previous and previous.is_erased and previous.output == report.output:
@@ -119,4 +120,4 @@ class ReportStore:
         if self._saved_outputs and report.output != (previous.output if previous else ""):
             self._saved_outputs.write(report.item, report.output)
         self.change_count += previous != report
-        self._latest_by_issue.put(report.item, report)
+        self._latest_by_issue[report.item] = report

@@ -6,8 +6,9 @@ from collections.abc import Awaitable, Callable
 from concurrent.futures import Future
 from threading import Thread
 
+from cachetools import TTLCache
+
 from bot.basics.backoff import compute_backoff
-from bot.basics.bounded_cache import BoundedCache
 from bot.config.research import ResearchSettings
 from bot.features.plans.drafts.research.clients import fetch_papers
 from bot.orchestrator.runtime.paper_library import (
@@ -40,7 +41,7 @@ class PaperServices:
         self._settings = settings
         self._now = now
         self._sleep = sleep
-        self._cache = BoundedCache[PaperQuery, tuple[float, tuple[Paper, ...]]](MAX_CACHED_ANSWERS)
+        self._cache = TTLCache[PaperQuery, tuple[Paper, ...]](MAX_CACHED_ANSWERS, SECONDS_PER_DAY, now)
         self._locks = {service: asyncio.Lock() for service in PaperService}
         self._next_request_at = dict.fromkeys(PaperService, 0.0)
 
@@ -50,14 +51,10 @@ class PaperServices:
         Raises ServiceUnavailable or IdRefused. Failures are not cached.
         """
         async with self._locks[query.service]:
-            now = self._now()
-            for cached_query, (expires_at, _) in list(self._cache.items()):
-                if expires_at <= now:
-                    self._cache.pop(cached_query)
-            if query not in self._cache:
-                papers = await self._fetch_with_retry(query)
-                self._cache.put(query, (now + SECONDS_PER_DAY, papers))
-            return self._cache[query][1]
+            papers = self._cache.get(query)
+            if papers is None:
+                papers = self._cache[query] = await self._fetch_with_retry(query)
+            return papers
 
     async def _fetch_with_retry(self, query: PaperQuery) -> tuple[Paper, ...]:
         """Fetch ``query`` once the service's rate limit allows it, and retry with backoff while the service

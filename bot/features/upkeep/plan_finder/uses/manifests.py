@@ -6,7 +6,8 @@ from copy import replace
 from functools import partial
 from hashlib import sha1
 
-from bot.basics.bounded_cache import BoundedCache
+from cachetools import LRUCache
+
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import InstallationId, RepoId, RepoName
 from bot.github.files.git_objects import build_blob_call, read_blob
@@ -44,7 +45,7 @@ class ManifestCache:
         self._send = send
         self._has_graphql = has_graphql
         self._trees: dict[RepoId, FileTree] = {}
-        self._contents = BoundedCache[str, bytes](MAX_CACHED_BYTES, len)
+        self._contents = LRUCache[str, bytes](MAX_CACHED_BYTES, len)
         """The files, by their ids in git."""
 
     async def store_tree(self, repo: RepoId, tree: FileTree) -> None:
@@ -88,15 +89,16 @@ class ManifestCache:
         for text in read_file_texts(await self._send(call), paths).values():
             content = (text or "").encode(errors="replace")
             blob = sha1(b"blob %d\0%b" % (len(content), content), usedforsecurity=False).hexdigest()
-            self._contents.put(blob, content)
+            with suppress(ValueError):  # it has grown larger than the whole cache
+                self._contents[blob] = content
 
     async def _fetch_blob(self, repo: RepoId, blob: str) -> bytes:
-        content = self._contents.get_and_renew(blob)
+        content = self._contents.get(blob)
         if content is None:
             content = read_blob(await self._send(build_blob_call(*self._locate(repo), blob)))
             if content is None:
                 raise Outage("GitHub does not show a manifest that it has listed")
-            self._contents.put(blob, content)
+            self._contents[blob] = content
         return content
 
     def _find_base(self, repo: RepoId) -> str | None:
