@@ -4,13 +4,10 @@ A policy file in the current folder takes effect only if the settings file names
 """
 
 import os
-import sys
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from contextlib import ExitStack
 from dataclasses import dataclass
 from pathlib import Path
-
-import yaml
 
 from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import IssueRef
@@ -23,6 +20,7 @@ from bot.config.variables import GITHUB_API
 from bot.record.policy import Policy, RepositorySelection
 from bot.system.files import remove_file, replace_file
 from bot.system.private_files import write_private_file
+from bot.text.flow_yaml import format_flow_yaml
 
 POLICY_FILE_NAME = "ecosystem.yml"
 _POLICY_TEMPLATE = """\
@@ -104,7 +102,7 @@ class InitAnswers:
 
     def render_policy_file(self) -> str:
         """Return the text of ``ecosystem.yml`` for these answers."""
-        owners = _format_yaml_list(self.owners)
+        owners = format_flow_yaml(self.owners)
         return _POLICY_TEMPLATE.format(
             owners=owners,
             privacy="\n".join(self._format_privacy_sections()),
@@ -127,13 +125,9 @@ def _format_selection(selection: RepositorySelection) -> Iterator[str]:
         ("exclude", selection.exclude, "*-old"),
     )
     for key, values, example in lists:
-        yield (f"{key}: {_format_yaml_list(values)}" if values else f"# {key}: {_format_yaml_list([example])}")
+        yield (f"{key}: {format_flow_yaml(values)}" if values else f"# {key}: {format_flow_yaml([example])}")
     yield f"forks: {str(selection.forks).lower()}"
     yield f"archived: {str(selection.archived).lower()}"
-
-
-def _format_yaml_list(values: Sequence[str]) -> str:
-    return yaml.safe_dump([*values], default_flow_style=True, width=sys.maxsize).strip()
 
 
 def check_policy_path(file: Path, *, replace: bool) -> None:

@@ -5,7 +5,6 @@ The user edits that file too, so saving keeps its comments and the lines of othe
 
 import os
 import re
-import sys
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from copy import replace
@@ -20,6 +19,7 @@ from bot.config.plain_text import read_text
 from bot.runner.agents.profile_keys import RepositorySteps, parse_repositories
 from bot.runner.agents.profiles import load_accepted_tests, locate_accepted_tests, locate_unproven_commands
 from bot.system.files import is_missing, replace_file
+from bot.text.flow_yaml import format_flow_yaml
 from bot.toolchains.project_command import ProjectCommand, place_in_root
 
 _Commands = tuple[ProjectCommand, ...] | None
@@ -188,7 +188,7 @@ def _format_entry(name: str, steps: RepositorySteps) -> str:
         if commands is not None:
             text += f"  {key}:\n{_format_commands(commands, indent=4)}" if commands else f"  {key}: []\n"
     if steps.siblings is not None:
-        text += f"  siblings: {_format_value(list(steps.siblings))}\n"
+        text += f"  siblings: {format_flow_yaml(list(steps.siblings))}\n"
     return text
 
 
@@ -197,16 +197,9 @@ def _format_commands(commands: Sequence[ProjectCommand], indent: int) -> str:
     for command in commands:
         settings = {"run": list(command.words), "folder": command.folder, "environment": dict(command.variables)}
         long_form = {key: value for key, value in settings.items() if value}
-        lines.append(f"{' ' * indent}- {_format_value(long_form if len(long_form) > 1 else settings['run'])}\n")
+        lines.append(f"{' ' * indent}- {format_flow_yaml(long_form if len(long_form) > 1 else settings['run'])}\n")
     return "".join(lines)
 
 
 def _format_key(name: str) -> str:
-    return _format_value([name])[1:-1]
-
-
-def _format_value(value: object) -> str:
-    """Return a list or a mapping as YAML in brackets."""
-    return yaml.safe_dump(
-        value, default_flow_style=True, sort_keys=False, allow_unicode=True, width=sys.maxsize
-    ).strip()
+    return format_flow_yaml([name])[1:-1]

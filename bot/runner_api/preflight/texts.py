@@ -21,6 +21,7 @@ from bot.runner_api.preflight.report import (
     Problem,
     ProposedCommands,
 )
+from bot.text.flow_yaml import format_flow_entries
 from bot.text.templates import Markdown, MessageTemplates
 
 TEXTS = MessageTemplates(__file__)
@@ -119,8 +120,8 @@ def _add_local_files_advice(sentence: str, test: BaseTest, language: Language) -
     if not test.unlisted_env_files:
         return sentence
     separator = " " if sentence.endswith(".") else " — "  # A full stop would seem to belong to the log's path.
-    line = yaml.safe_dump(_build_local_files_keys(test), default_flow_style=True, allow_unicode=True, width=sys.maxsize)
-    return f"{sentence}{separator}{_describe_env_files(test, language)} `{line.strip()[1:-1]}`"
+    line = format_flow_entries(_build_local_files_keys(test))
+    return f"{sentence}{separator}{_describe_env_files(test, language)} `{line}`"
 
 
 def format_local_files_advice(test: BaseTest) -> list[str]:

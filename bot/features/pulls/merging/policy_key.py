@@ -1,7 +1,6 @@
 """Sets keys in the policy file, as ecos offers to do on a laptop. The running bot follows the file."""
 
 import re
-import sys
 from collections.abc import Callable, Mapping
 from pathlib import Path
 
@@ -10,6 +9,7 @@ import yaml
 from bot.basics.errors import Misconfigured
 from bot.config.plain_text import NotTextError, decode_text
 from bot.config.policy import read_policy
+from bot.text.flow_yaml import format_flow_entries
 
 _NULL_TAG = "tag:yaml.org,2002:null"
 
@@ -37,7 +37,7 @@ def add_policy_entries(file: Path, entries: Mapping[str, dict[str, str]]) -> Non
             text = _add_entries(text, key, added)
         return text
 
-    _edit_policy(file, add_all, _format_in_one_line(dict(entries)))
+    _edit_policy(file, add_all, format_flow_entries(entries))
 
 
 def _add_entries(text: str, key: str, added: dict[str, str]) -> str:
@@ -48,18 +48,13 @@ def _add_entries(text: str, key: str, added: dict[str, str]) -> str:
         return f"{text.rstrip()}\n\n{yaml.safe_dump({key: added}, allow_unicode=True)}"
     start = value.start_mark.index
     if not value.value or value.tag == _NULL_TAG:
-        return f"{text[:start].rstrip(' ')} {{{_format_in_one_line(added)}}}{text[value.end_mark.index :]}"
+        return f"{text[:start].rstrip(' ')} {{{format_flow_entries(added)}}}{text[value.end_mark.index :]}"
     if not isinstance(value, yaml.MappingNode):
         raise yaml.YAMLError(f"{key} has one value for all repositories")
     first_key = value.value[0][0].start_mark
     separator = ", " if value.flow_style else "\n" + " " * first_key.column
-    inserted = "".join(_format_in_one_line({name: entry}) + separator for name, entry in added.items())
+    inserted = "".join(format_flow_entries({name: entry}) + separator for name, entry in added.items())
     return text[: first_key.index] + inserted + text[first_key.index :]
-
-
-def _format_in_one_line(mapping: dict[str, str] | dict[str, dict[str, str]]) -> str:
-    """Format the entries of ``mapping`` as YAML, without the braces around them."""
-    return yaml.safe_dump(mapping, default_flow_style=True, allow_unicode=True, width=sys.maxsize).strip()[1:-1]
 
 
 def _edit_policy(file: Path, edit: Callable[[str], str], addition: str) -> None:
