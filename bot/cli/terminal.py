@@ -13,7 +13,7 @@ from bot.cli.output.logs import configure_logs
 from bot.cli.output.redaction import SecretRedactor, list_secret_settings
 from bot.config.installation import add_installation_to_environment
 from bot.config.normalization import normalize_environment
-from bot.config.settings_file import merge_settings_file, read_settings_file
+from bot.config.settings_file import load_settings, read_settings_file
 from bot.config.variables import KEEP_AWAKE_VARIABLE, get_data_dir, read_variables_with_defaults
 from bot.runner_api.preflight.told_causes import ToldCauses
 from bot.system.optional_packages import hide_packages
@@ -39,7 +39,7 @@ class Terminal:
 
     def load_settings(self) -> Mapping[str, str]:
         """Return the environment merged with the settings file. Raises Misconfigured if that file cannot be used."""
-        self._settings = normalize_environment(merge_settings_file(self.environment))
+        self._settings = load_settings(self.environment)
         if self._redaction is not None:
             self._redaction.add_settings(self._settings)
         return self._settings

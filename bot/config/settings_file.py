@@ -8,7 +8,7 @@ from pathlib import Path
 
 from bot.basics.errors import Misconfigured
 from bot.config.folder import get_settings_path
-from bot.config.normalization import PATH_VARIABLES
+from bot.config.normalization import PATH_VARIABLES, normalize_environment
 from bot.config.plain_text import NotTextError, read_text
 from bot.config.programs import refuse_git_tracked_folder
 from bot.config.variables import PRIVATE_KEY_PATH_VARIABLE, PRIVATE_KEY_VARIABLE, get_data_dir
@@ -40,6 +40,11 @@ _SHELL_WORD = r"""(?:[^\s'"\\]|\\.|'[^']*'|"(?:[^"\\]|\\.)*")*"""
 _VALUE = compile_lazily(rf"({_SHELL_WORD})(?:\s+#.*)?")
 """Matches a value: one word of a shell, optionally followed by a comment."""
 _QUOTED_TEXT_OR_BACKSLASH = compile_lazily(r"""'[^']*'|"[^"]*"|\\""")
+
+
+def load_settings(environment: Mapping[str, str]) -> dict[str, str]:
+    """Return ``environment`` and the settings file together, with normalized values. Raises Misconfigured."""
+    return normalize_environment(merge_settings_file(environment))
 
 
 def merge_settings_file(environment: Mapping[str, str]) -> Mapping[str, str]:

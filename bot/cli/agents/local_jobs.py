@@ -13,8 +13,7 @@ from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.cli.agents.runner_parts import open_runner_parts
 from bot.cli.client import remote
 from bot.config.messaging import read_remote_settings
-from bot.config.normalization import normalize_environment
-from bot.config.settings_file import merge_settings_file
+from bot.config.settings_file import load_settings
 from bot.config.variables import read_variables_with_defaults
 from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.connection import BotConnection
@@ -63,7 +62,7 @@ class LocalJobs:
         machine_kinds: tuple[str, ...] = (),
     ) -> None:
         # `ecos split` has read no settings, among which the set-up has saved its choice of bubblewrap.
-        environment = _as_operator(normalize_environment(merge_settings_file(environment)))
+        environment = _as_operator(load_settings(environment))
         folder = locate_runner_folder(environment, None)
         subjects = tuple(only)
         stays = not (subjects or machine_kinds)

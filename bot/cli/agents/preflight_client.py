@@ -8,8 +8,7 @@ from bot.basics.errors import EcosError
 from bot.cli.agents.local_jobs import LocalJobs
 from bot.cli.client.remote import call_as_operator
 from bot.cli.client.running_demo import is_demo
-from bot.config.normalization import normalize_environment
-from bot.config.settings_file import merge_settings_file
+from bot.config.settings_file import load_settings
 from bot.features.oversight.preflight.operations import BASE_TESTS, CHECK
 from bot.messaging.jsonrpc import Nothing
 from bot.runner_api.preflight.jobs import BASE_TEST_KIND, PREFLIGHT_KIND
@@ -46,7 +45,7 @@ class PreflightClient:
             return Preflight(findings=(PreflightObstacle(Problem.NOT_CHECKED, "ecos", str(error)),))
 
     async def _check_here(self, request: PreflightRequest) -> Preflight:
-        settings = normalize_environment(merge_settings_file(self._environment))
+        settings = load_settings(self._environment)
         kinds = (PREFLIGHT_KIND, BASE_TEST_KIND) if request.test_bases else (PREFLIGHT_KIND,)
         jobs = LocalJobs(settings, lambda _: None, machine_kinds=kinds)
         await jobs.loop.take_job()  # From now on, the bot knows that a runner is there.

@@ -6,8 +6,7 @@ from bot.basics.errors import Misconfigured, UserMistake
 from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.cli.output.formatting import print_safe_text
 from bot.config.folder import get_dashboard_address_path
-from bot.config.normalization import normalize_environment
-from bot.config.settings_file import merge_settings_file
+from bot.config.settings_file import load_settings
 from bot.config.variables import get_data_dir
 from bot.record.policy import AGENT_NAME_PATTERN
 from bot.runner.profiles.recorded import load_local_script
@@ -21,7 +20,7 @@ def check_script(environment: Mapping[str, str], name: str) -> None:
             "See docs/reference/profiles.md#scripts"
         )
     try:
-        settings = normalize_environment(merge_settings_file(environment))  # They have the choice of bubblewrap.
+        settings = load_settings(environment)  # They have the choice of bubblewrap.
         load_local_script(name, locate_runner_folder(settings, None), settings)
     except Misconfigured as error:
         if get_dashboard_address_path(get_data_dir(environment)).exists():  # Only `ecos up` writes it.
