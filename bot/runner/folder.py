@@ -20,7 +20,7 @@ import msgspec
 from bot.record.plain import to_plain_json
 from bot.runner.saved_reviews import SavedReviews, WorkBeforeMend
 from bot.system.files import remove_file, remove_tree, replace_file
-from bot.system.locks import FileLock
+from bot.system.locks import FileLock, wait_for_lock
 from bot.system.private_files import make_private_folder, write_private_file
 
 Stage = Literal["prepare", "agent", "judge", "push"]
@@ -136,6 +136,10 @@ class IssueFiles:
         with suppress(BlockingIOError):
             return FileLock(self._lock_path)
         return None
+
+    async def wait_for_lock(self) -> FileLock:
+        """Take the issue's lock as soon as no other slot or runner uses the issue's workspace."""
+        return await wait_for_lock(self._lock_path)
 
     def get_report_path(self, repair_number: int) -> Path:
         """Return the file for the report of a repair, or with the number 0, of the issue's first commit."""

@@ -3,6 +3,7 @@
 On Linux and macOS they are those of ``flock``, so they exclude earlier versions of ecos too.
 """
 
+import asyncio
 import os
 import sys
 from contextlib import suppress
@@ -14,6 +15,7 @@ from filelock import lock_descriptor
 from bot.system.private_files import ensure_private_file
 
 SEAT_PATTERN = "seat-*.lock"
+POLL_SECONDS = 0.02
 
 
 def lock_open_file(descriptor: int, *, wait: bool = False) -> bool:
@@ -48,6 +50,14 @@ class FileLock:
 
     def close(self) -> None:
         os.close(self._descriptor)
+
+
+async def wait_for_lock(path: Path) -> FileLock:
+    """Take the lock at ``path`` as soon as it is free. Nothing signals the end of another process's lock."""
+    while True:
+        with suppress(BlockingIOError):
+            return FileLock(path)
+        await asyncio.sleep(POLL_SECONDS)
 
 
 def take_free_seat(folder: Path) -> FileLock:

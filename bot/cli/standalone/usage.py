@@ -1,6 +1,5 @@
 """Applies the daily limits of agents and models to drafts without a bot. Files count in place of a ledger."""
 
-import asyncio
 import json
 from collections.abc import AsyncIterator, Callable, Mapping
 from contextlib import asynccontextmanager, closing, suppress
@@ -18,14 +17,13 @@ from bot.orchestrator.runtime.context import WorkerContext
 from bot.record.draft import ModelUsage
 from bot.record.plain import from_plain, to_plain, to_plain_json
 from bot.runner.agents.profiles import AgentLaunchProfile
-from bot.runner.jobs.leftovers import LOCK_POLL_SECONDS
 from bot.runner.jobs.offered_profiles import read_limits
 from bot.runner.profiles.enrolment import DEFAULT_DAILY_MINUTES
 from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS, add_usage_today
 from bot.state.feature_tables.bookings import Usage
 from bot.state.feature_tables.model_usage import get_model_usage_today
 from bot.state.model import State
-from bot.system.locks import FileLock
+from bot.system.locks import FileLock, wait_for_lock
 from bot.system.places import get_state_folder
 from bot.system.private_files import make_private_folder, write_private_file
 
@@ -68,7 +66,7 @@ async def count_model_usage(settings: Mapping[str, str], context: WorkerContext)
     try:
         folder = get_state_folder(settings) / "ecos"
         make_private_folder(folder)
-        lock = await _wait_for_lock(folder / "model.lock")
+        lock = await _take_budget_lock(folder / "model.lock")
     except OSError as error:
         raise Misconfigured(
             f"ecos cannot count the model's use against the day's budget ({error}): name a folder in XDG_STATE_HOME"
@@ -87,11 +85,8 @@ async def count_model_usage(settings: Mapping[str, str], context: WorkerContext)
             save_usage()
 
 
-async def _wait_for_lock(path: Path) -> FileLock:
+async def _take_budget_lock(path: Path) -> FileLock:
     with suppress(BlockingIOError):
         return FileLock(path)
     print_safe_text("Waiting for another `ecos docs`, which shares the day's budget for the model.", err=True)
-    while True:
-        await asyncio.sleep(LOCK_POLL_SECONDS)
-        with suppress(BlockingIOError):
-            return FileLock(path)
+    return await wait_for_lock(path)

@@ -141,8 +141,7 @@ class AttemptExecutor:
         The lock is needed because the attempt before this one may still be ending its processes.
         """
         try:
-            while (lock := self._files.try_lock()) is None:  # noqa: ASYNC110 another process may hold it
-                await asyncio.sleep(0.05)
+            lock = await self._files.wait_for_lock()
             with closing(lock), self.claim.transcript.follow_log(), self.claim.programs.follow_programs():
                 result = await self._run_catching_errors()
                 if self._script and result.ending in FAILURES_OF_WORK:

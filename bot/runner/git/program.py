@@ -16,7 +16,7 @@ from typing import Self
 from bot.basics.errors import Misconfigured, Outage
 from bot.config.variables import NOTIFY_VARIABLE
 from bot.system.child_process import ChildProcess
-from bot.system.locks import FileLock
+from bot.system.locks import wait_for_lock
 from bot.system.places import find_program
 
 MIN_GIT_VERSION = (2, 32)
@@ -125,13 +125,7 @@ class Git:
 
         Since git inherits the lock, whoever acquires it knows that any lock files of git itself are stale.
         """
-        while True:
-            try:
-                lock = FileLock(path)
-                break
-            except BlockingIOError:
-                await asyncio.sleep(0.01)
-        with closing(lock):
+        with closing(await wait_for_lock(path)) as lock:
             yield replace(self, locks=lock.inheritable_descriptors)
 
     async def __call__(self, *arguments: str, stdin: str = "", ok: tuple[int, ...] = (0,)) -> str:

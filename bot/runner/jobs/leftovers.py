@@ -11,17 +11,13 @@ from bot.runner.folder import Folder, IssueFiles
 from bot.runner.parts import RunnerParts
 from bot.system.files import remove_file, remove_tree
 
-LOCK_POLL_SECONDS = 0.5
-
 
 @asynccontextmanager
 async def use_job_files(parts: RunnerParts, files: IssueFiles, profile: AgentLaunchProfile) -> AsyncIterator[None]:
     """Reserve ``files`` for the programs of ``profile``, and clean up before and after."""
     parts.folder.create_subfolders()
     # A runner that has lost its lease may not know that yet.
-    while not (lock := files.try_lock()):  # noqa: ASYNC110 nothing signals the end of another process's lock
-        await asyncio.sleep(LOCK_POLL_SECONDS)
-    with closing(lock):
+    with closing(await files.wait_for_lock()):
         await clean_up_job(files, profile, parts.environment)
         files.job_mark.write_text(profile.name, "utf-8")
         try:
