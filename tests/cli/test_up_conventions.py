@@ -5,6 +5,7 @@ import pytest
 from bot.basics.errors import Misconfigured, Outage
 from bot.basics.vocabulary import RepoName
 from bot.cli.output.questions import parse_row_numbers
+from bot.cli.up.conventions.offer import _write_checked
 from bot.cli.up.conventions.rule import find_conventions
 from bot.config.policy import read_policy
 from bot.features.pulls.merging.policy_key import add_policy_entries
@@ -138,3 +139,12 @@ def test_method_that_was_written_during_the_question_is_kept(tmp_path):
 )
 def test_answer_takes_all_rows_none_or_the_numbered_ones(answer, numbers):
     assert parse_row_numbers(answer, 4) == numbers
+
+
+def test_failure_to_remember_the_checked_repositories_is_reported(tmp_path, capsys):
+    (tmp_path / "data").write_text("A file lies where the folder should be.")
+    file = tmp_path / "data" / "checked"
+
+    _write_checked(file, [1])
+
+    assert f"may ask again, since {file} cannot be written" in capsys.readouterr().out

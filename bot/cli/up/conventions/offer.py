@@ -6,7 +6,6 @@ A base decides where merges go, so only a person accepts one. A repository's his
 import asyncio
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from contextlib import suppress
 from itertools import batched
 from pathlib import Path
 
@@ -78,8 +77,17 @@ def offer_conventions(terminal: Terminal, *, may_ask: bool, is_policy_new: bool)
     if conventions:
         _save(choose_rows("Should ecos do the same?", conventions), settings.policy_file)
     with_history = (repos[name] for name, history in histories.items() if len(history.pulls) >= MIN_PULLS)
-    with suppress(OSError):  # The question then comes again.
-        write_private_file(checked_file, "".join(f"{repo}\n" for repo in sorted({*(checked or ()), *with_history})))
+    _write_checked(checked_file, {*(checked or ()), *with_history})
+
+
+def _write_checked(file: Path, repos: Collection[RepoId]) -> None:
+    try:
+        write_private_file(file, "".join(f"{repo}\n" for repo in sorted(repos)))
+    except OSError as error:
+        print_safe_text(
+            f"The next start checks these repositories again, and may ask again, since {file} cannot be written "
+            f"({error.strerror}): make it writable"
+        )
 
 
 def _read_checked(file: Path) -> set[RepoId] | None:
