@@ -15,7 +15,7 @@ from bot.config.installation import add_installation_to_environment
 from bot.config.normalization import normalize_environment
 from bot.config.settings_file import load_settings, read_settings_file
 from bot.config.variables import KEEP_AWAKE_VARIABLE, get_data_dir, read_variables_with_defaults
-from bot.runner_api.preflight.told_causes import ToldCauses
+from bot.runner_api.preflight.reported_causes import ReportedCauses
 from bot.system.optional_packages import hide_packages
 from bot.system.terminal import has_terminal
 
@@ -33,7 +33,7 @@ class Terminal:
     def __init__(self, environment: Mapping[str, str]) -> None:
         self.environment: Mapping[str, str] = normalize_environment(environment)
         """The environment variables, without those of the settings file."""
-        self.told_causes = ToldCauses()
+        self.reported_causes = ReportedCauses()
         self._settings = self.environment
         self._redaction: SecretRedactor | None = None
 

@@ -24,7 +24,7 @@ from bot.runner.agents.activity import list_trackers
 from bot.runner.attempt.executor import AttemptExecutor
 from bot.runner.parts import RunnerEvent
 from bot.runner.slots import AgentRunner
-from bot.runner_api.preflight.told_causes import ToldCauses
+from bot.runner_api.preflight.reported_causes import ReportedCauses
 from bot.system.tasks import cancel_and_wait
 from bot.system.terminal import substitute_program_name
 
@@ -46,12 +46,12 @@ _ENDINGS_WITH_LOG_HINT = (
 """The endings of an attempt whose line points the user to ``ecos run logs``."""
 
 
-def print_event(redact: Callable[[str], str], told_causes: ToldCauses, event: RunnerEvent) -> None:
+def print_event(redact: Callable[[str], str], reported_causes: ReportedCauses, event: RunnerEvent) -> None:
     """Print one event of the runner as text or JSON, with secrets redacted.
 
     It uses ``print``, since rich keeps those lines above the live table.
     """
-    if event.machine_fault and not told_causes.record(event.machine_fault) and not wants_json():
+    if event.machine_fault and not reported_causes.record(event.machine_fault) and not wants_json():
         logs = substitute_program_name(f"`ecos run logs '{event.item}'`")
         event = replace(event, detail=f"it waits, for the cause above ({logs})")
     event = replace(event, detail=redact(event.detail), machine_fault=redact(event.machine_fault))
@@ -112,7 +112,7 @@ async def show_slot_table(runner: AgentRunner) -> AsyncIterator[None]:
 
 
 def _print_notice(sentence: str) -> None:
-    print_event(str, ToldCauses(), RunnerEvent(event="notice", detail=sentence))
+    print_event(str, ReportedCauses(), RunnerEvent(event="notice", detail=sentence))
 
 
 def build_slot_table(runner: AgentRunner) -> Table:

@@ -54,7 +54,7 @@ async def open_runner_parts(
             pulls=pulls,
             workspaces=WorkspaceStore(folder.work_folder, pulls, terminal.environment),
             environment=terminal.environment,
-            report=partial(print_event, terminal.redaction, terminal.told_causes),
+            report=partial(print_event, terminal.redaction, terminal.reported_causes),
             settings=environment,
             limited_processes=limited_processes,
             limit_gate=github.limit_gate,

@@ -8,6 +8,7 @@ from bot.cli.checkup.diagnosis import Diagnosis, report_ok, report_skipped, repo
 from bot.cli.checkup.profiles import list_missing_agent_variables
 from bot.cli.output.formatting import print_safe_text
 from bot.runner_api.preflight.report import BaseTest, CommandOutcome, PreflightObstacle, PreflightRequest, Problem
+from bot.runner_api.preflight.reported_causes import ReportedCauses
 from bot.runner_api.preflight.texts import (
     describe_base_test,
     describe_command_result,
@@ -15,7 +16,6 @@ from bot.runner_api.preflight.texts import (
     describe_other_clone,
     describe_settings,
 )
-from bot.runner_api.preflight.told_causes import ToldCauses
 
 _SCOPE_PROBLEMS = (Problem.NO_REPO_SCOPE, Problem.PUBLIC_SCOPE_ONLY, Problem.NO_WORKFLOW_SCOPE)
 _PROBLEMS_OF_OTHER_CHECKS = (Problem.PAUSED, Problem.APP_PERMISSION, Problem.OTHER_VERSION)
@@ -23,7 +23,7 @@ _PROBLEMS_OF_OTHER_CHECKS = (Problem.PAUSED, Problem.APP_PERMISSION, Problem.OTH
 
 
 def check_agent_work(
-    environment: Mapping[str, str], told_causes: ToldCauses, *, test_bases: bool
+    environment: Mapping[str, str], reported_causes: ReportedCauses, *, test_bases: bool
 ) -> Iterator[Diagnosis]:
     """Yield what applies to the agents' work and what would stop it, and wait for the tests of the bases."""
     with closing(PreflightClient(environment)) as client:
@@ -31,14 +31,14 @@ def check_agent_work(
         yield from (report_ok("agents", line) for text in describe_settings(preflight) for line in text.splitlines())
         reported = list_missing_agent_variables(environment)
         for obstacle in preflight.findings:
-            is_told = obstacle in reported or told_causes.is_repeated_by(obstacle)
+            is_told = obstacle in reported or reported_causes.is_repeated_by(obstacle)
             if obstacle.problem not in _PROBLEMS_OF_OTHER_CHECKS and not is_told:
                 yield report_preflight_obstacle(obstacle)
-        yield from _report_base_tests((test for test in preflight.base_tests if not test.is_running), told_causes)
+        yield from _report_base_tests((test for test in preflight.base_tests if not test.is_running), reported_causes)
         try:
             if any(test.is_running for test in preflight.base_tests):
                 print_safe_text("Testing the base branches. Ctrl-C skips that.", err=True)
-            yield from _report_base_tests(client.wait_for_base_tests(preflight), told_causes)
+            yield from _report_base_tests(client.wait_for_base_tests(preflight), reported_causes)
         except KeyboardInterrupt:
             yield report_skipped("base", "not all tests of the base branches have ended")
 
@@ -52,9 +52,9 @@ def report_preflight_obstacle(obstacle: PreflightObstacle) -> Diagnosis:
     return make_diagnosis(subject, describe_obstacle(obstacle))
 
 
-def _report_base_tests(tests: Iterable[BaseTest], told_causes: ToldCauses) -> Iterator[Diagnosis]:
+def _report_base_tests(tests: Iterable[BaseTest], reported_causes: ReportedCauses) -> Iterator[Diagnosis]:
     for test in tests:
-        if sentence := told_causes.shorten(test):
+        if sentence := reported_causes.shorten(test):
             yield report_skipped("base", sentence)
             continue
         make_diagnosis = report_warning if test.has_problem else report_ok

@@ -24,8 +24,8 @@ from bot.runner.agents.profiles import (
 )
 from bot.runner.agents.variables.gathering import list_missing_variables
 from bot.runner_api.preflight.report import PreflightObstacle
+from bot.runner_api.preflight.reported_causes import ReportedCauses
 from bot.runner_api.preflight.texts import describe_obstacle
-from bot.runner_api.preflight.told_causes import ToldCauses
 from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS
 from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.model import State
@@ -39,7 +39,7 @@ def check_pauses(state: State, now: Instant) -> Iterator[Diagnosis]:
             yield report_warning("profiles", explain_pause(budget.pause, budget))
 
 
-def check_bubblewrap(environment: Mapping[str, str], told_causes: ToldCauses) -> Iterator[Diagnosis]:
+def check_bubblewrap(environment: Mapping[str, str], reported_causes: ReportedCauses) -> Iterator[Diagnosis]:
     """Try whether bubblewrap starts, if a profile uses it, and warn of each program in a profile that it hides."""
     try:
         profiles = [profile for profile in load_profiles(None, environment).values() if profile.bubblewrap]
@@ -53,7 +53,7 @@ def check_bubblewrap(environment: Mapping[str, str], told_causes: ToldCauses) ->
     yield report_ok("bubblewrap", "it starts")
     for profile in filterfalse(_runs_only_its_agents_commands, profiles):
         if not profile.is_shipped or profile.name == environment.get(AGENT_VARIABLE):
-            causes = filter(told_causes.record, explain_hidden_programs(profile, environment))
+            causes = filter(reported_causes.record, explain_hidden_programs(profile, environment))
             yield from (report_warning("bubblewrap", cause) for cause in causes)
 
 

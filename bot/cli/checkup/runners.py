@@ -23,7 +23,7 @@ from bot.runner.agents.profiles import load_accepted_tests, load_profiles
 from bot.runner.git.program import check_git_version
 from bot.runner_api.consent import advise_naming
 from bot.runner_api.operations import BASE_BRANCHES
-from bot.runner_api.preflight.told_causes import ToldCauses
+from bot.runner_api.preflight.reported_causes import ReportedCauses
 from bot.state.feature_tables.job_waits import JobObstacle
 
 ROUTE_TIMEOUT_SECONDS = 10
@@ -59,7 +59,9 @@ def check_runner_machine(environment: Mapping[str, str]) -> Iterator[Diagnosis]:
         yield from judge_server_report(report)
 
 
-def check_server(environment: Mapping[str, str], told_causes: ToldCauses, *, test_bases: bool) -> Iterator[Diagnosis]:
+def check_server(
+    environment: Mapping[str, str], reported_causes: ReportedCauses, *, test_bases: bool
+) -> Iterator[Diagnosis]:
     """Check the bot on this machine: its address, runners, planner and right to merge, and the work for agents."""
     setup = None
     try:
@@ -75,7 +77,7 @@ def check_server(environment: Mapping[str, str], told_causes: ToldCauses, *, tes
         # This command would stand in for the runner, and test a repository's code beside the App's key.
         yield report_skipped("agents", "their work is checked once a runner is connected")
     else:
-        yield from check_agent_work(environment, told_causes, test_bases=test_bases)
+        yield from check_agent_work(environment, reported_causes, test_bases=test_bases)
 
 
 async def _check_rpc_route(url: str) -> Diagnosis:

@@ -54,7 +54,7 @@ from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.runtime.recovery import recover_state
 from bot.orchestrator.why.bot_report import BotReport
 from bot.orchestrator.why.waits import IN_PROGRESS_REASON, STOPPED_BOT_REPORT, PendingWork, list_pending_work
-from bot.runner_api.preflight.told_causes import ToldCauses
+from bot.runner_api.preflight.reported_causes import ReportedCauses
 from bot.state.backlog import BacklogKind
 from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE, is_standing_back
 from bot.state.model import State
@@ -222,8 +222,8 @@ def _run_checks(
         return
     policy_diagnoses = check_policy(state or State(), policy_path, running=running, grouped=grouped, app=app)
     yield from (_drop_passed_diagnoses(policy_diagnoses) if settings_fault or state is None else policy_diagnoses)
-    told_causes = ToldCauses()
-    yield from check_bubblewrap(environment, told_causes)
+    reported_causes = ReportedCauses()
+    yield from check_bubblewrap(environment, reported_causes)
     yield from check_variables(environment)
     if state:
         yield from check_profiles(environment, state)
@@ -231,7 +231,7 @@ def _run_checks(
     if not settings_fault:
         yield from check_crews(environment, state, wall_clock())
     if can_ask_github and report.get("running") and not settings_fault:
-        yield from runners.check_server(environment, told_causes, test_bases=not quick)
+        yield from runners.check_server(environment, reported_causes, test_bases=not quick)
 
 
 def _drop_passed_diagnoses(diagnoses: Iterable[Diagnosis]) -> Iterator[Diagnosis]:

@@ -32,13 +32,13 @@ from bot.features.plans.drafts.texts import TEXTS as DRAFT_TEXTS
 from bot.orchestrator.inputs import name_lookup
 from bot.record.draft import CrewFault, DraftPurpose
 from bot.runner_api.preflight.report import BaseTest, Preflight, PreflightRequest, Problem
+from bot.runner_api.preflight.reported_causes import ReportedCauses
 from bot.runner_api.preflight.texts import (
     describe_base_test,
     describe_obstacle,
     describe_settings,
     join_repeated_obstacles,
 )
-from bot.runner_api.preflight.told_causes import ToldCauses
 from bot.runner_api.runs import Together
 from bot.state.views import get_issue_ref
 from bot.system.terminal import has_terminal, substitute_program_name
@@ -126,23 +126,23 @@ def run_preflight(environment: Mapping[str, str], request: PreflightRequest, ref
     """Show the preflight. If it tests the bases, a person must accept bad results, or gets the error ``refusal``."""
     with closing(PreflightClient(environment)) as client:
         preflight = client.check_work(request)
-        told_causes = ToldCauses()
-        _show_preflight(preflight, told_causes)
+        reported_causes = ReportedCauses()
+        _show_preflight(preflight, reported_causes)
         if request.test_bases:
             ends_early = any(obstacle.problem is Problem.STEP_BETWEEN for obstacle in preflight.findings)
             if ends_early and not click.confirm("Approve it with that step?", default=True, err=True):
                 raise UserMistake(refusal)
-            confirm_base_tests(preflight.base_tests, client.wait_for_base_tests(preflight), refusal, told_causes)
+            confirm_base_tests(preflight.base_tests, client.wait_for_base_tests(preflight), refusal, reported_causes)
 
 
 def confirm_base_tests(
     tests: Sequence[BaseTest],
     coming_results: Iterable[BaseTest],
     refusal: str = _NOT_APPROVED,
-    told_causes: ToldCauses | None = None,
+    reported_causes: ReportedCauses | None = None,
 ) -> None:
     """Wait for those of ``tests`` that run, and ask if a result is bad or missing. Raises UserMistake after a no."""
-    told_causes = told_causes or ToldCauses()
+    reported_causes = reported_causes or ReportedCauses()
     newest = {(test.profile, test.repository): test for test in tests}
     if any(test.is_running for test in tests):
         with suppress(KeyboardInterrupt):
@@ -155,7 +155,7 @@ def confirm_base_tests(
                 newest[test.profile, test.repository] = test
                 # A test with a problem runs again, and its earlier result was shown before the wait.
                 if describe_base_test(test) != describe_base_test(shown):
-                    _show_base_test(test, told_causes)
+                    _show_base_test(test, reported_causes)
                 elif shown.is_running and not test.is_running:
                     _print_line(f"The result of {test.repository} is unchanged.")
     has_problem = any(test.has_problem for test in newest.values())
@@ -208,20 +208,20 @@ def _describe_issue(issue: WrittenIssue) -> str:
     return f"  {issue.repository}: {collapse_whitespace(issue.title)}{step_mark}"
 
 
-def _show_preflight(preflight: Preflight, told_causes: ToldCauses) -> None:
+def _show_preflight(preflight: Preflight, reported_causes: ReportedCauses) -> None:
     for line in describe_settings(preflight):
         _print_line(line)
     for obstacle in join_repeated_obstacles(preflight.findings):
-        if told_causes.is_repeated_by(obstacle):
+        if reported_causes.is_repeated_by(obstacle):
             continue
         label = "Note" if obstacle.is_advice else "Warning"
         _print_line(f"{label}: {describe_obstacle(obstacle)}")
     for test in preflight.base_tests:
-        _show_base_test(test, told_causes)
+        _show_base_test(test, reported_causes)
 
 
-def _show_base_test(test: BaseTest, told_causes: ToldCauses) -> None:
-    print_safe_text(told_causes.shorten(test) or "\n".join(format_base_test(test)), err=True)
+def _show_base_test(test: BaseTest, reported_causes: ReportedCauses) -> None:
+    print_safe_text(reported_causes.shorten(test) or "\n".join(format_base_test(test)), err=True)
 
 
 def _print_line(line: str) -> None:

@@ -79,7 +79,7 @@ async def _run_until_stopped(
         def tell(line: str) -> None:
             print_with_time(terminal.redaction(line))
 
-        replica.bot.preflight.attach_machine(LocalCommandEditor(terminal), jobs.wake, tell, terminal.told_causes)
+        replica.bot.preflight.attach_machine(LocalCommandEditor(terminal), jobs.wake, tell, terminal.reported_causes)
         scripts = ScriptRunners(terminal.load_settings(), lambda: replica.bot.calls.replica.state, tell)
         address = replica.bot.dashboard_sign_in_url
         write_private_file(address_file, f"{address}\n")

@@ -12,7 +12,7 @@ from bot.features.oversight.preflight.operations import CHECK_SERVER
 from bot.features.oversight.preflight.server_report import RunnerSetup, ServerReport
 from bot.messaging.jsonrpc import Nothing
 from bot.runner_api.operations import NEXT
-from bot.runner_api.preflight.told_causes import ToldCauses
+from bot.runner_api.preflight.reported_causes import ReportedCauses
 from bot.runner_api.runs import Next
 from bot.state.feature_tables.job_waits import JobObstacle
 from tests.cli.living import open_live_sandbox, run_bot_in_sandbox, wait_until_bot_idle
@@ -63,7 +63,7 @@ async def test_server_and_runner_machine_report_the_route_the_planner_and_the_ri
         async with run_bot_in_sandbox(life) as replica:
             await wait_until_bot_idle(life, replica)
             unrouted = await asyncio.to_thread(
-                list, check_server(server | {"ECOS_URL": life.box.url}, ToldCauses(), test_bases=False)
+                list, check_server(server | {"ECOS_URL": life.box.url}, ReportedCauses(), test_bases=False)
             )
             machines = {}
             for name in ("builder", "other"):
@@ -75,7 +75,7 @@ async def test_server_and_runner_machine_report_the_route_the_planner_and_the_ri
                     "ECOS_GITHUB_API_URL": life.box.api_url,
                     "GH_TOKEN": "invented",
                 }
-            alone = await asyncio.to_thread(list, check_server(server, ToldCauses(), test_bases=True))
+            alone = await asyncio.to_thread(list, check_server(server, ReportedCauses(), test_bases=True))
             await asyncio.to_thread(
                 call_operation, machines["builder"], NEXT, Next(profile="kilo", runner="desk", works_for=EVERYBODY)
             )

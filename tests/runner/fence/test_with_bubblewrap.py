@@ -25,7 +25,7 @@ from bot.runner.testing.command_runs import run_command
 from bot.runner_api import runs
 from bot.runner_api.preflight.jobs import MachineCheckInput
 from bot.runner_api.preflight.report import Problem
-from bot.runner_api.preflight.told_causes import ToldCauses
+from bot.runner_api.preflight.reported_causes import ReportedCauses
 from bot.system.tasks import cancel_and_wait
 from bot.toolchains.project_command import ProjectCommand
 from tests.runner.agents.jobs import add_environment_variables, build_agent_job, skip_without_bubblewrap
@@ -247,7 +247,7 @@ async def test_profile_waits_and_nothing_runs_when_bubblewrap_stops_working(mach
     assert not (tmp_path / "ran").exists()
     for output in await read_views(machine):
         assert re.search("bubblewrap .*(did|does) not start", output)
-    (diagnosis,) = check_bubblewrap(environment | {"ECOS_BUBBLEWRAP": "yes"}, ToldCauses())
+    (diagnosis,) = check_bubblewrap(environment | {"ECOS_BUBBLEWRAP": "yes"}, ReportedCauses())
     assert REFUSAL in str(diagnosis)
 
 
@@ -256,7 +256,7 @@ def test_doctor_names_the_accepted_test_program_that_is_hidden(tmp_path):
     write_files(tmp_path / ".config/ecos", settings)
     search_path = hide_tool(tmp_path)
 
-    starts, hidden = map(str, check_bubblewrap({"HOME": str(tmp_path), "PATH": search_path}, ToldCauses()))
+    starts, hidden = map(str, check_bubblewrap({"HOME": str(tmp_path), "PATH": search_path}, ReportedCauses()))
 
     assert "it starts" in starts
     assert "hides the program lint" in hidden

@@ -17,7 +17,7 @@ from bot.runner.profiles.isolation import isolate_if_possible
 from bot.runner.profiles.recorded import load_local_profile
 from bot.runner.testing.base_results import fetch_base_tip, has_base_commands, run_base_test
 from bot.runner_api.preflight.report import BaseTest
-from bot.runner_api.preflight.told_causes import ToldCauses
+from bot.runner_api.preflight.reported_causes import ReportedCauses
 
 _FIRST_USE = "They are tried at their first use."
 
@@ -63,9 +63,9 @@ async def run_on_base_branches(
             show_obstacle(f"The commands of {repository}", error)
         else:
             tests.append(test)
-            show(told_causes.shorten(test) or "\n".join(format_base_test(test)))
+            show(reported_causes.shorten(test) or "\n".join(format_base_test(test)))
 
-    told_causes: ToldCauses = click.get_current_context().obj.told_causes
+    reported_causes: ReportedCauses = click.get_current_context().obj.reported_causes
     tests: list[BaseTest] = []
     try:
         folder = locate_runner_folder(environment, None).create()

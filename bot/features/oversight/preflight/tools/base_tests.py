@@ -15,8 +15,8 @@ from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView
 from bot.runner_api.preflight.jobs import BASE_TEST_KIND, BaseState, BaseTestResult
 from bot.runner_api.preflight.report import BaseTest
+from bot.runner_api.preflight.reported_causes import ReportedCauses
 from bot.runner_api.preflight.texts import summarize_base_test
-from bot.runner_api.preflight.told_causes import ToldCauses
 from bot.state.feature_tables.standing_back import is_standing_back
 
 RESULT_LIFETIME = Duration(12 * 3_600_000)
@@ -44,7 +44,7 @@ class BaseTestJobs(JobKind[BaseTestResult]):
         super().__init__(calls, runner_calls)
         self.tell: Callable[[str], None] = lambda _: None
         """Gets a sentence for each result that is news."""
-        self.told_causes = ToldCauses()
+        self.reported_causes = ReportedCauses()
         self._board = calls.ports.job_board
         self._bases: dict[str, _KnownBase] = {}
         """The newest test for each profile and repository, by the subject of its job."""
@@ -121,7 +121,7 @@ class BaseTestJobs(JobKind[BaseTestResult]):
         base.state = replace(reported, test=test)
         base.changed_at = caller.ports.now()
         if not test.is_running and (test.outcome, test.has_problem) != (earlier.outcome, earlier.has_problem):
-            self.tell(self.told_causes.shorten(test) or summarize_base_test(test))
+            self.tell(self.reported_causes.shorten(test) or summarize_base_test(test))
         return True
 
     def is_wanted(self, caller: Caller, lease: Lease) -> bool:

@@ -48,9 +48,9 @@ from bot.runner_api.preflight.report import (
     ProposedCommands,
     SearchRequest,
 )
+from bot.runner_api.preflight.reported_causes import ReportedCauses
 from bot.runner_api.preflight.rights import check_app_permissions, check_token_scopes
 from bot.runner_api.preflight.time_limit import compute_check_seconds, run_quick_check
-from bot.runner_api.preflight.told_causes import ToldCauses
 from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.adoption import find_adoption_stop
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
@@ -100,13 +100,13 @@ class PreflightService:
         editor: CommandEditor,
         wake_runner: Callable[[], None],
         tell: Callable[[str], None],
-        told_causes: ToldCauses,
+        reported_causes: ReportedCauses,
     ) -> None:
         """Say that this process also does jobs, as ``ecos up`` does. ``tell`` prints the results that come later."""
         self.editor = editor
         self._board.wake_runner = wake_runner
         self.base_tests.tell = self._searches.tell = tell
-        self.base_tests.told_causes = told_causes
+        self.base_tests.reported_causes = reported_causes
 
     async def check_work(self, caller: Caller, params: PreflightRequest, *, leaves_job: bool = True) -> Preflight:
         """Make the quick checks, and start the slow ones.

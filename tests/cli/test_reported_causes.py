@@ -14,7 +14,7 @@ from bot.runner_api.preflight.report import (
     PreflightObstacle,
     Problem,
 )
-from bot.runner_api.preflight.told_causes import ToldCauses
+from bot.runner_api.preflight.reported_causes import ReportedCauses
 
 CAUSE = "bubblewrap hides the program uv"
 NOT_RUN = BaseTest("kilo", "acme/api", "main", outcome="not-run", detail=CAUSE)
@@ -26,7 +26,7 @@ def test_approval_prints_a_cause_once_and_names_each_repository(capsys):
     other = replace(NOT_RUN, repository="acme/docs", detail="the disk is full")
     obstacle = PreflightObstacle(Problem.BROKEN_PROFILE, "kilo", CAUSE)
 
-    _show_preflight(Preflight(findings=(obstacle,), base_tests=(NOT_RUN, UNPROVEN, other)), ToldCauses())
+    _show_preflight(Preflight(findings=(obstacle,), base_tests=(NOT_RUN, UNPROVEN, other)), ReportedCauses())
 
     output = capsys.readouterr().err
     assert [output.count(words) for words in (CAUSE, "the disk is full", "for the cause above")] == [1, 1, 2]
@@ -34,7 +34,7 @@ def test_approval_prints_a_cause_once_and_names_each_repository(capsys):
 
 
 def test_repository_with_other_results_keeps_them():
-    told = ToldCauses()
+    told = ReportedCauses()
     told.record(CAUSE)
 
     assert (
@@ -44,7 +44,7 @@ def test_repository_with_other_results_keeps_them():
 
 
 def test_runner_prints_a_fault_of_the_machine_once_and_each_failure_of_the_work(capsys):
-    told = ToldCauses()
+    told = ReportedCauses()
     for item in ("acme/api#1", "acme/web#1"):
         ended = RunnerEvent(event="ended", item=item, ending=AgentAttemptEnding.NO_PROGRAM)
         print_event(str, told, replace(ended, machine_fault=CAUSE, detail=f"{CAUSE}. The work is kept in {item}"))

@@ -4,7 +4,7 @@ from bot.runner_api.preflight.report import BaseTest, CommandOutcome, PreflightO
 from bot.runner_api.preflight.texts import describe_repeated_cause
 
 
-class ToldCauses:
+class ReportedCauses:
     """What keeps programs from starting, such as bubblewrap hiding one. That stops many repositories and commands."""
 
     def __init__(self) -> None:
