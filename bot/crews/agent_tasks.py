@@ -9,7 +9,7 @@ import msgspec
 from bot.crews.llm.errors import CrewAIError
 from bot.crews.model_calls import build_call, convert_provider_error
 from bot.crews.model_client import ModelClient, ModelQuestion, Request
-from bot.crews.strict_json import MalformedJson
+from bot.crews.serialization import MalformedJson
 from bot.crews.tape import ModelAnswer
 from bot.crews.wire import MalformedLine
 from bot.crews.worker import messages

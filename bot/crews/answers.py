@@ -13,7 +13,7 @@ from textwrap import shorten
 from bot.basics.vocabulary import FactId
 from bot.crews.brief import Brief, Explanation, PlanWorkPair, TheoryFact
 from bot.crews.llm.answer_parsing import parse_model_answer
-from bot.crews.strict_json import MalformedJson, parse_dataclass, serialize_dataclass
+from bot.crews.serialization import MalformedJson, parse_dataclass, serialize_dataclass
 from bot.text.plain import to_plain_line
 
 MAX_REASON_LENGTH = 300

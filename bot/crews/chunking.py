@@ -19,7 +19,7 @@ from bot.crews.answers import (
     serialize_answer,
 )
 from bot.crews.brief import Brief, PlanLineKind, PlanWorkPair, TheoryFact, drop_unpaired_finds
-from bot.crews.strict_json import parse_dataclass
+from bot.crews.serialization import parse_dataclass
 from bot.record.draft import DraftPurpose
 
 ANSWER_TOKENS_PER_ITEM = 40

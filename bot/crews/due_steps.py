@@ -14,8 +14,8 @@ from bot.crews.brief import Brief, Explanation, PlanWorkPair
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Step
 from bot.crews.search_words import SEARCH_WORDS_STEP, normalize_search_words
+from bot.crews.serialization import MalformedJson, parse_dataclass
 from bot.crews.split import due_steps as split
-from bot.crews.strict_json import MalformedJson, parse_dataclass
 from bot.record.draft import CrewFault, DraftAuthorKind, DraftPurpose
 
 MAX_ERROR_LENGTH = 500

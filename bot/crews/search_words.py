@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 
 from bot.crews.llm.answer_parsing import parse_model_answer
-from bot.crews.strict_json import MalformedJson, parse_dataclass, serialize_dataclass
+from bot.crews.serialization import MalformedJson, parse_dataclass, serialize_dataclass
 from bot.text.plain import to_plain_line
 from bot.text.words import extract_keywords
 

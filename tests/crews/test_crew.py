@@ -13,8 +13,8 @@ from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, PlanWorkPair
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Step
 from bot.crews.prompt_data import render_data_block
+from bot.crews.serialization import MalformedJson
 from bot.crews.settings import DEFAULT_RUN_BUDGET, CrewSettings
-from bot.crews.strict_json import MalformedJson
 from bot.record.draft import DraftAuthorKind
 from bot.text.plain import to_plain_line
 from tests.crews import word_model
@@ -108,7 +108,7 @@ def test_word_model_gives_valid_matcher_and_reviewer_answers_for_any_brief(brief
         (make_matching_answer(T1=["W9"]), "expected ids of the work, found 'W9'"),
         (make_matching_answer(T1=["T2"]), "expected ids of the work, found 'T2'"),
         (make_matching_answer(W1=["W2"]), "expected an id of the theory, found 'W1'"),
-        ('{"pairs":[{"theory":"T1"}]}', '$.pairs[0]: expected the key "work"'),
+        ('{"pairs":[{"theory":"T1"}]}', "missing required field `work` - at `$.pairs[0]`"),
         ("T1 is done by W1.", "expected JSON and nothing else"),
     ],
 )
@@ -125,7 +125,7 @@ def test_matcher_answer_with_unknown_ids_or_malformed_json_is_rejected(answer: s
         (make_review_answer({}, {}), "expected a verdict on each pair of the matcher, found none"),
         (make_review_answer({"T1": ["W1"]}, {}), "expected a verdict on each pair of the matcher, found none"),
         (make_review_answer({"T3": ["W3"]}, {"T3": ["W3"]}), "expected each pair to be right or wrong"),
-        (make_review_answer({"T2": ["W2"]}, {"T3": ["W3"]}, "\ud83d"), "expected Unicode text"),
+        (make_review_answer({"T2": ["W2"]}, {"T3": ["W3"]}, "\ud83d"), "surrogate"),
     ],
 )
 def test_review_with_missing_conflicting_or_malformed_judgements_is_rejected(answer: str, says: str) -> None:

@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 from bot.basics.vocabulary import RepoId
 from bot.crews.brief import Brief
 from bot.crews.prompt_data import DATA_BLOCK_END, DATA_BLOCK_START, render_data_block
-from bot.crews.strict_json import MalformedJson
+from bot.crews.serialization import MalformedJson
 from bot.text.bot_address import is_hidden_character
 from bot.text.plain import to_plain_line
 from tests.crews.briefs import WORDS, briefs

@@ -203,7 +203,7 @@ def test_malformed_model_answer_is_retried_with_the_error_and_the_earlier_answer
     again = provider.asked[2][-1]["content"]
 
     assert finished.engine is DraftAuthorKind.CREW
-    assert "$.pairs: expected an array" in again
+    assert "Expected `array`" in again
     assert "<<<ANSWER matching>>>" in again
     assert [step.spent.calls for step in asking.steps] == [1, 2]
 

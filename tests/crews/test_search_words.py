@@ -8,7 +8,7 @@ import pytest
 from bot.crews.due_steps import build_crew_result, has_steps_left, validate_next_step
 from bot.crews.port import Finished, Step
 from bot.crews.search_words import MAX_PHRASES, SEARCH_WORDS_STEP, normalize_search_words, parse_search_words
-from bot.crews.strict_json import MalformedJson
+from bot.crews.serialization import MalformedJson
 from bot.record.draft import CrewFault, DraftAuthorKind
 from tests.crews.provider import make_completion_reply
 from tests.crews.roadmap import PLAN, make_crew_job

@@ -13,7 +13,7 @@ from bot.crews.due_steps import build_crew_result, has_steps_left, validate_next
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished, Step
 from bot.crews.sentences import check_crew_result, check_sentences
-from bot.crews.strict_json import parse_dataclass
+from bot.crews.serialization import parse_dataclass
 from bot.record.draft import DraftAuthorKind, DraftPurpose
 from tests.crews.answering import make_review_answer
 from tests.crews.plan import BRIEF, make_task_fact, make_work_fact

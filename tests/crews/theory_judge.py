@@ -27,7 +27,7 @@ import yaml
 
 from bot.cli.client.ledger import open_ledger_view, open_ledger_view_or_empty
 from bot.crews.brief import Brief, PlanLineKind
-from bot.crews.strict_json import parse_brief
+from bot.crews.serialization import parse_brief
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.features.plans.drafts.writers.comparison import load_comparison
 from bot.text.markdown.reader import parse_markdown

@@ -14,7 +14,7 @@ from bot.crews.brief import Brief, PlanLineKind, PlanWorkPair, TheoryFact, WorkF
 from bot.crews.llm.server_quirks import ChatMessage
 from bot.crews.matching import match_by_similar_words
 from bot.crews.prompt_data import DATA_BLOCK_END, DATA_BLOCK_START
-from bot.crews.strict_json import MalformedJson
+from bot.crews.serialization import MalformedJson
 from bot.record.draft import DraftPurpose
 from bot.text.relations import RELATION_WORDS, get_canonical_relation_word
 

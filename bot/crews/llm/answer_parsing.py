@@ -10,7 +10,7 @@ from dataclasses import MISSING, fields, is_dataclass
 from itertools import islice
 from typing import Any, cast, get_args, get_origin, get_type_hints
 
-from bot.crews.strict_json import MalformedJson, parse_dataclass
+from bot.crews.serialization import MalformedJson, parse_dataclass
 
 _REASONING_START = re.compile(r"\s*(?:<(?:think|thinking|thought|reasoning)>|\[THINK\])")
 _REASONING_END = re.compile(r"</(?:think|thinking|thought|reasoning)>|\[/THINK\]")

@@ -12,7 +12,7 @@ from typing import Any
 
 from bot.crews.port import Step
 from bot.crews.proposal import WISH_FIELDS, Proposal
-from bot.crews.strict_json import MalformedJson, parse_dataclass
+from bot.crews.serialization import MalformedJson, parse_dataclass
 
 MAX_PROPOSALS = 4
 """The largest number of proposals that the planner may make in one split."""

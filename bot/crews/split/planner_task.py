@@ -20,8 +20,8 @@ from bot.crews.proposal import (
     SplitInstructions,
     apply_revision,
 )
+from bot.crews.serialization import MalformedJson
 from bot.crews.split.due_steps import SplitRole
-from bot.crews.strict_json import MalformedJson
 
 PROMPTS = yaml.safe_load((Path(__file__).parent / "prompts.yaml").read_text("utf-8"))
 MAX_REQUEST_CHARS = 4_000

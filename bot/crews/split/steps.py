@@ -27,6 +27,7 @@ from bot.crews.proposal import (
     Proposal,
     Revision,
 )
+from bot.crews.serialization import MalformedJson, parse_dataclass
 from bot.crews.split.due_steps import (
     Review,
     SplitRole,
@@ -50,7 +51,6 @@ from bot.crews.split.planner_task import (
     render_wish_instructions,
     wrap_in_data_block,
 )
-from bot.crews.strict_json import MalformedJson, parse_dataclass
 from bot.crews.worker import messages
 from bot.text.mentions import count_possible_mentions
 

@@ -5,7 +5,7 @@ from copy import replace
 from dataclasses import dataclass
 
 from bot.basics.vocabulary import DraftId
-from bot.crews import strict_json
+from bot.crews import serialization
 from bot.dashboard.page import BotParts, FormPage, Viewer
 from bot.dashboard.proposals.typed_input import TypedInput
 from bot.dashboard.submitting import format_item_path
@@ -74,8 +74,8 @@ def _read_wish(name: DraftId, parts: BotParts) -> str:
     step = _read_inbound(make_step_cause(name, BRIEF_STEP), parts)
     text = parts.ledger.get_text(step.answer) if isinstance(step, CrewStepped) else None
     try:
-        wish = strict_json.parse_brief(text or "").wish
-    except strict_json.MalformedJson:
+        wish = serialization.parse_brief(text or "").wish
+    except serialization.MalformedJson:
         return ""
     return wish.words if wish else ""
 

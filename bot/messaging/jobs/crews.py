@@ -12,7 +12,7 @@ from msgspec import Struct
 from bot.basics.errors import Misconfigured
 from bot.basics.record import Record
 from bot.basics.vocabulary import DraftId
-from bot.crews import due_steps, strict_json
+from bot.crews import due_steps, serialization
 from bot.crews.port import CrewRequest, Crews, Finished, Step
 from bot.crews.proposal import LookupQuestion
 from bot.crews.run_budget import NO_LIMIT_THRESHOLD_MICROS
@@ -77,8 +77,8 @@ class _CrewRunHandler(Struct):
         allowance = job.reservation.renew() if job.reservation else job.allowance
         if allowance is None:
             return None
-        done = [strict_json.serialize_step(step) for step in job.done]
-        return json.dumps(to_plain(_CrewInput(job.draft, strict_json.serialize_brief(job.brief), done, allowance)))
+        done = [serialization.serialize_step(step) for step in job.done]
+        return json.dumps(to_plain(_CrewInput(job.draft, serialization.serialize_brief(job.brief), done, allowance)))
 
     def on_unassigned(self) -> None:
         """Release the job's reserved budget while no worker has the job."""
@@ -93,10 +93,10 @@ class _CrewRunHandler(Struct):
         """
         decoded = from_plain(_CrewProgress, output)
         try:
-            for step in map(strict_json.parse_step, decoded.steps):
+            for step in map(serialization.parse_step, decoded.steps):
                 if step not in self.job.done:
                     self._record_step(step)
-        except strict_json.MalformedJson:
+        except serialization.MalformedJson:
             # The error's text may quote the model's answer, which must not get into the queue.
             raise ValueError("a step does not fit the draft") from None
         self.trouble = decoded.trouble
@@ -146,8 +146,8 @@ class QueuedCrews(Record):
 
 def _parse_job(job_input: str) -> CrewRequest:
     crew_input = from_plain(_CrewInput, json.loads(job_input))
-    done = tuple(map(strict_json.parse_step, crew_input.done))
-    return CrewRequest(crew_input.draft, strict_json.parse_brief(crew_input.brief), done, crew_input.allowance)
+    done = tuple(map(serialization.parse_step, crew_input.done))
+    return CrewRequest(crew_input.draft, serialization.parse_brief(crew_input.brief), done, crew_input.allowance)
 
 
 def build_crew_performer(crews: Crews, model: ModelSettings) -> JobPerformer:
@@ -162,7 +162,7 @@ def build_crew_performer(crews: Crews, model: ModelSettings) -> JobPerformer:
             raise Misconfigured("the bot has a budget in dollars: set ECOS_LLM_PRICE on the worker")
 
         def report_step(step: Step) -> None:
-            steps.append(strict_json.serialize_step(step))
+            steps.append(serialization.serialize_step(step))
             progress(to_plain(_CrewProgress(steps)))
 
         async def book_cost(spent: ModelUsage) -> None:

@@ -6,7 +6,7 @@ import pytest
 
 from bot.crews.answers import Match, Matching, PairReview, Review
 from bot.crews.llm.answer_parsing import parse_model_answer, strip_reasoning
-from bot.crews.strict_json import MalformedJson
+from bot.crews.serialization import MalformedJson
 from tests.crews.roadmap import T2, W2
 
 ANSWER = '{"pairs":[{"theory":"T2","work":["W2"]}]}'
@@ -48,8 +48,8 @@ def test_closing_think_tag_inside_the_json_answer_is_preserved() -> None:
         (f"<think>Perhaps {FIRST_IDEA}, or", "expected JSON"),
         (f"Perhaps {FIRST_IDEA}</think>I do not know.", "expected JSON"),
         (ANSWER[:-2], "expected JSON"),
-        ('{"pairs":[{"work":["W2"]}]}', 'the key "theory"'),
-        ('{"pairs":' * 5_000, "expected JSON"),
+        ('{"pairs":[{"work":["W2"]}]}', "missing required field `theory`"),
+        ('{"pairs":' * 5_000, "Expected `array`, got `object`"),
     ],
     ids=["thoughts without end", "only in thoughts", "cut off", "no line", "too deep"],
 )

@@ -9,9 +9,9 @@ import pytest
 from bot.crews.brief import Brief
 from bot.crews.port import CrewRequest, Step
 from bot.crews.proposal import LookupKind, LookupQuestion, Proposal, SplitInstructions
+from bot.crews.serialization import parse_dataclass
 from bot.crews.settings import DEFAULT_SPLIT_BUDGET
 from bot.crews.split.due_steps import MAX_PROPOSALS
-from bot.crews.strict_json import parse_dataclass
 from bot.record.draft import CrewFault, ModelUsage
 from tests.crews.conftest import CrewHarness
 from tests.crews.provider import Provider, Reply, make_completion_reply

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from bot.basics.errors import Misconfigured
-from bot.crews.strict_json import MalformedJson
+from bot.crews.serialization import MalformedJson
 from bot.record.proof import BaseComparison, CommitProof, EarlierTestsCheck, EarlierTestsOutcome
 from bot.runner.agents.profiles import load_profile
 from bot.runner.attempt.reviewing.answer import read_review_answer, verify_places

@@ -27,8 +27,8 @@ from bot.crews.proposal import (
     LookupQuestion,
     Proposal,
 )
+from bot.crews.serialization import MalformedJson, parse_dataclass
 from bot.crews.split.due_steps import Remark, dump_prompt_json
-from bot.crews.strict_json import MalformedJson, parse_dataclass
 from bot.features.agents.proposals.code.lookup_records import FileLookupRecords
 from bot.features.agents.proposals.code.tools import CodeTools
 from bot.features.agents.proposals.earlier_work.reader import MAX_NAMED_CHARS, NamedItemReader

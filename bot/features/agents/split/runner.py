@@ -5,7 +5,7 @@ from copy import replace
 from functools import partial
 
 from bot.basics.vocabulary import OPERATOR, DraftId, IssueId
-from bot.crews import strict_json
+from bot.crews import serialization
 from bot.crews.brief import Brief
 from bot.crews.port import Finished, Step
 from bot.crews.split.due_steps import SplitRole
@@ -228,7 +228,7 @@ class SplitRunner(DraftRunner):
         shown = {*(work.item for work in brief.work), *(issue.id for issue in brief.issues_at_work)}
         shown.update(IssueId(repo, 0) for repo in choice.repos)
         stands = (*plan_stamp, *stamp_items(shown, item, context.state))
-        await self._log_own_step(draft_id, item, BRIEF_STEP, strict_json.serialize_brief(brief), stands)
+        await self._log_own_step(draft_id, item, BRIEF_STEP, serialization.serialize_brief(brief), stands)
         return choice
 
     async def _choose(self, draft_id: DraftId, draft: Draft, brief: Brief) -> RepositoryChoice:

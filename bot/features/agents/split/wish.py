@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from copy import replace
 
 from bot.basics.vocabulary import FactId
-from bot.crews import due_steps, strict_json
+from bot.crews import due_steps, serialization
 from bot.crews.brief import Brief
 from bot.crews.port import Step
 from bot.crews.proposal import LeftOutKind, Proposal, ProposedDependency, ProposedIssue, SplitInstructions
@@ -101,8 +101,8 @@ def _read_last_planner_answer(earlier: Draft, brief: Brief, audience: Audience) 
     """
     steps = [Step(name, audience.words(text) or "") for name, text in earlier.steps]
     try:
-        old_brief = strict_json.parse_brief(steps[0].answer if steps else "")
-    except strict_json.MalformedJson:
+        old_brief = serialization.parse_brief(steps[0].answer if steps else "")
+    except serialization.MalformedJson:
         return Proposal((), ())
     answer = find_last_proposal(due_steps.select_resumable_steps(steps[1:], old_brief)) or Proposal((), ())
     if old_brief.theory == brief.theory:

@@ -10,7 +10,7 @@ from itertools import zip_longest
 
 from bot.basics.record import Record
 from bot.basics.vocabulary import DraftId, Index, IssueId, TextId
-from bot.crews import strict_json
+from bot.crews import serialization
 from bot.crews.brief import Brief
 from bot.features.plans.drafts.approved import DraftApproved
 from bot.features.plans.drafts.details import SECTION_ASPECTS, SECTION_OUTCOME_DESCRIPTIONS, SectionEnded
@@ -232,7 +232,7 @@ class _HistoryRenderer(Record):
     def _load_brief(self, text: TextId) -> Brief | None:
         """Parse the brief that is stored as ``text``, or return None if it is erased."""
         words = self.say.audience.words(text)
-        return None if words is None else strict_json.parse_brief(words)
+        return None if words is None else serialization.parse_brief(words)
 
 
 def _describe_brief_size(brief: Brief | None) -> str:

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable
 from hashlib import sha256
 
 from bot.basics.vocabulary import IssueId, TextId
-from bot.crews import strict_json
+from bot.crews import serialization
 from bot.features.plans.drafts.details import Cited
 from bot.features.plans.drafts.plan_reading import read_plan_passages
 from bot.features.plans.drafts.table import Draft
@@ -137,8 +137,8 @@ def has_outdated_quotation(draft: Draft, state: State, get_text: Callable[[TextI
     if brief is None or draft_text is None or state.app is None:
         return True
     try:
-        old_statements = strict_json.parse_brief(brief).theory
-    except strict_json.MalformedJson:
+        old_statements = serialization.parse_brief(brief).theory
+    except serialization.MalformedJson:
         return True
     grammar = get_thread_grammar(state, state.app, state.repositories[draft.item.repo].snapshot)
     description = mask_description(strip_sections(description), draft.item, state, get_text)

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from bot.basics.record import replace
 from bot.crews.llm.answer_parsing import parse_model_answer
-from bot.crews.strict_json import MalformedJson
+from bot.crews.serialization import MalformedJson
 from bot.record.proof import MAX_PROOF_ROWS, CriterionAnswer, CriterionStatus, ModelReview, ReviewObjection
 from bot.text.code_places import split_place
 

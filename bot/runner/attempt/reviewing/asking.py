@@ -4,7 +4,7 @@ import secrets
 from collections.abc import Awaitable, Callable, Collection, Sequence
 from functools import partial
 
-from bot.crews.strict_json import MalformedJson
+from bot.crews.serialization import MalformedJson
 from bot.record.draft import CrewFault
 from bot.record.proof import ModelReview, ReviewFailure, clean_record
 from bot.record.readings import ANSWER_FILE, ReadingInput

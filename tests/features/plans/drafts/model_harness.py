@@ -7,7 +7,7 @@ from bot.crews.answers import Part, normalize_answer, parse_matched_pairs
 from bot.crews.due_steps import build_crew_result
 from bot.crews.port import CrewRequest, Step
 from bot.crews.search_words import SEARCH_WORDS_STEP, normalize_search_words
-from bot.crews.strict_json import MalformedJson
+from bot.crews.serialization import MalformedJson
 from bot.record.draft import CrewFault, ModelUsage
 from tests.crews.answering import make_review_answer
 from tests.features.plans.drafts.updates_harness import start_with_linked_plans

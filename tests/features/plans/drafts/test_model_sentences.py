@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 
 from bot.basics.vocabulary import RepoName, Visibility
 from bot.commands.parser import parse_commands
-from bot.crews.strict_json import serialize_dataclass
+from bot.crews.serialization import serialize_dataclass
 from bot.features.plans.drafts.inbounds import COMPARISON_STEP
 from bot.features.plans.drafts.table import LINK_THEORY_SECTIONS
 from bot.features.plans.drafts.writers.comparison import carry_over_approved, load_comparison

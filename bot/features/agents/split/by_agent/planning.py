@@ -12,9 +12,9 @@ from bot.crews.coding_agent import CORRECTABLE_FAULTS, render_repair_request
 from bot.crews.due_steps import MAX_ERROR_LENGTH
 from bot.crews.port import Finished
 from bot.crews.proposal import Proposal
+from bot.crews.serialization import MalformedJson
 from bot.crews.split.due_steps import SplitRole, dump_prompt_json
 from bot.crews.split.planner_task import number_lines, parse_planner_answer
-from bot.crews.strict_json import MalformedJson
 from bot.features.agents.proposals.names import list_destination_repos, resolve_repository_field
 from bot.features.agents.proposals.passages.whole_plan import read_whole_plan
 from bot.features.agents.split.by_agent import material, prompt

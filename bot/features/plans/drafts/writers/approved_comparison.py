@@ -5,7 +5,7 @@ from copy import replace
 from dataclasses import dataclass
 
 from bot.basics.vocabulary import DraftId, IssueId
-from bot.crews import strict_json
+from bot.crews import serialization
 from bot.crews.brief import Brief, PlanWorkPair
 from bot.crews.item_results import Found, PlanItemStatus
 from bot.features.plans.drafts.inbounds import BRIEF_STEP
@@ -62,7 +62,7 @@ def read_approved_comparison(
     brief_text = audience.words(dict(draft.steps)[BRIEF_STEP])
     if brief_text is None:
         return None
-    brief = strict_json.parse_brief(brief_text)
+    brief = serialization.parse_brief(brief_text)
     say = choose_texts(brief, comparison.engine)
     headings = say.new_links(), say.offered_links()
     finished = comparison.to_crew_result()

@@ -10,7 +10,7 @@ from copy import replace
 from dataclasses import dataclass
 
 from bot.basics.vocabulary import FactId, IssueId, TextId
-from bot.crews import strict_json
+from bot.crews import serialization
 from bot.crews.answers import Match, build_matches
 from bot.crews.brief import UNSAID, Brief, PlanLineKind, PlanWorkPair, TheoryFact, drop_unpaired_finds, is_withheld
 from bot.crews.due_steps import build_crew_result
@@ -88,7 +88,7 @@ def load_comparison(steps: Iterable[tuple[str, TextId]], get_text: Callable[[Tex
     """Return the comparison among the ``steps`` of a draft, or None if there is none or it is erased."""
     text_id = dict(steps).get(COMPARISON_STEP)
     words = None if text_id is None else get_text(text_id)
-    return strict_json.parse_dataclass(Comparison, words) if words else None
+    return serialization.parse_dataclass(Comparison, words) if words else None
 
 
 def carry_over_approved(section: ApprovedSection, brief: Brief, audience: Audience) -> Comparison:
@@ -182,10 +182,10 @@ def _rebuild_comparison(section: ApprovedSection, get_text: Callable[[TextId], s
     engine = section.engine or DraftAuthorKind.TEMPLATE
     texts = {name: get_text(text_id) or "" for name, text_id in section.steps}
     try:
-        brief = strict_json.parse_brief(texts.pop(BRIEF_STEP, ""))
+        brief = serialization.parse_brief(texts.pop(BRIEF_STEP, ""))
         answers = [Step(name, answer) for name, answer in texts.items()] if engine is DraftAuthorKind.CREW else []
         return build_comparison(build_crew_result(answers, brief, None, None), brief)
-    except strict_json.MalformedJson:
+    except serialization.MalformedJson:
         return Comparison((), (), (), engine)
 
 

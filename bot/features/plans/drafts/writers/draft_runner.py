@@ -11,7 +11,7 @@ from functools import partial
 from typing import ClassVar
 
 from bot.basics.vocabulary import CommentId, DraftId, IssueId, TextId
-from bot.crews import strict_json
+from bot.crews import serialization
 from bot.crews.brief import Brief, drop_withheld_work
 from bot.crews.coding_agent import CORRECTABLE_FAULTS
 from bot.crews.due_steps import build_crew_result
@@ -162,7 +162,7 @@ class DraftRunner(DraftWriter):
         if report and draft.purpose in PURPOSES_WITH_SENTENCES:
             crew_brief = report.add_statuses(crew_brief)
         item_stamps = stamp_items((item, *(fact.item for fact in crew_brief.work)), item, context.state)
-        await self._log_own_step(name, item, BRIEF_STEP, strict_json.serialize_brief(crew_brief), item_stamps)
+        await self._log_own_step(name, item, BRIEF_STEP, serialization.serialize_brief(crew_brief), item_stamps)
 
     async def _search_unlinked_work(self, name: DraftId, draft: Draft, app: AppIdentitySeen) -> UnlinkedWork | None:
         """Return the unlinked work to add to the draft's brief, or None if such a draft has only linked work."""
@@ -311,8 +311,8 @@ class DraftRunner(DraftWriter):
         steps = _list_steps_from_last_brief(draft)
         words = self._context.words(steps[0][1]) if steps else None
         try:
-            crew_brief = strict_json.parse_brief(words) if words is not None else None
-        except strict_json.MalformedJson:
+            crew_brief = serialization.parse_brief(words) if words is not None else None
+        except serialization.MalformedJson:
             return None
         audience = self._build_audience(draft.item)
         is_valid = all(

@@ -6,7 +6,7 @@ from itertools import count
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import CommentId, DraftId, FactId, IssueId
-from bot.crews import strict_json
+from bot.crews import serialization
 from bot.crews.brief import Brief, drop_unpaired_finds
 from bot.crews.item_results import Found, PlanItemStatus
 from bot.crews.port import Finished
@@ -80,7 +80,7 @@ class TheoryRunner(DraftRunner):
             if brief is None:
                 raise NoDraft(CrewFault.NO_PLAN)
             stamps = stamp_items((plan,), plan, context.state)
-            await self._log_own_step(name, plan, SEARCH_BRIEF_STEP, strict_json.serialize_brief(brief), stamps)
+            await self._log_own_step(name, plan, SEARCH_BRIEF_STEP, serialization.serialize_brief(brief), stamps)
         finished = await self._run_crew(name)
         if finished.fault:
             context.warn(f"draft {name} goes on without search words in {language}: {finished.fault}")
@@ -105,7 +105,7 @@ class TheoryRunner(DraftRunner):
         stands = await self._context.run_in_thread(partial(_keep_stamps_of_shown_items, draft, brief, comparison))
         self._require_draft_and_brief(name)  # Nothing more is stored if its work was deleted or hidden meanwhile.
         # It is stored with the description, as the section is, and so outlives the crew's texts.
-        words = strict_json.serialize_dataclass(comparison)
+        words = serialization.serialize_dataclass(comparison)
         await self._log_own_step(name, draft.item, COMPARISON_STEP, words, stands, comment=CommentId(0))
         return replace(comparison.to_crew_result(), trouble=trouble)
 

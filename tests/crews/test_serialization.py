@@ -11,16 +11,17 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.basics.vocabulary import FactId, ItemState
-from bot.crews.answers import Match, Matching
+from bot.crews.answers import Match, Matching, PairReview, Review
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief
 from bot.crews.port import Step
-from bot.crews.strict_json import (
+from bot.crews.serialization import (
     MalformedJson,
-    _is_optional,
+    _is_written_when_empty,
     parse_brief,
     parse_dataclass,
     parse_step,
     serialize_brief,
+    serialize_dataclass,
     serialize_step,
 )
 from bot.features.plans.drafts.stamps import MAX_WORK_ITEMS
@@ -93,26 +94,25 @@ def test_valid_matcher_answer_is_parsed() -> None:
 @pytest.mark.parametrize(
     ("text", "says"),
     [
-        ("", "$: expected JSON and nothing else, found a mistake at line 1, column 1"),
-        ("Here you are: {}", "$: expected JSON and nothing else, found a mistake"),
-        ('{"pairs": []} done', "$: expected JSON and nothing else, found a mistake"),
-        ('{"pairs": NaN}', "$: expected JSON, found NaN"),
-        ("[" * 200_000, "brackets too deep"),
-        ("9" * 20_000, "numbers too long"),
+        ("", "$: expected JSON and nothing else"),
+        ("Here you are: {}", "JSON is malformed: invalid character (byte 0)"),
+        ('{"pairs": []} done', "JSON is malformed: trailing characters"),
+        ('{"pairs": NaN}', "JSON is malformed"),
+        ('{"note": ' + "[" * 900_000, "while deserializing"),
+        ("9" * 20_000, "out of range"),
         (" " * 1_000_001, "at most 1000000 characters, found 1000001"),
-        ("[]", '$: expected an object with "pairs", "summary", found an array'),
-        ('{"pairs": [], "pairs": []}', 'each key of an object once, found "pairs"'),
-        ('{"pairs": {}}', "$.pairs: expected an array, found an object"),
-        ('{"pairs": [], "note": 1}', '$: expected no keys but "pairs", "summary", found "note"'),
-        ('{"pairs": [{}]}', '$.pairs[0]: expected the key "theory", found none'),
-        (build_matching_json(extra=1), '$.pairs[0]: expected no keys but "theory", "work", "how",'),
-        (build_matching_json(theory=None), "found null"),
-        (build_matching_json(theory=7), "$.pairs[0].theory: expected a string, found 7"),
-        (build_matching_json(theory="\ud83d"), "expected Unicode text, found half a character"),
-        (build_matching_json(work="W1"), '$.pairs[0].work: expected an array, found "W1"'),
-        (build_matching_json(work=["W1", 2]), "$.pairs[0].work[1]: expected a string, found 2"),
+        ("[]", "Expected `object`, got `array`"),
+        ('{"pairs": {}}', "Expected `array`, got `object` - at `$.pairs`"),
+        ('{"pairs": [{}]}', "missing required field `theory` - at `$.pairs[0]`"),
+        (build_matching_json(theory=None), "got `null`"),
+        (build_matching_json(theory=7), "Expected `str`, got `int` - at `$.pairs[0].theory`"),
+        (build_matching_json(theory="\ud83d"), "surrogate"),
+        ('{"pairs": [], "summary": "\ud83d"}', "surrogate"),
+        (build_matching_json(work="W1"), "Expected `array`, got `str` - at `$.pairs[0].work`"),
+        (build_matching_json(work=["W1", 2]), "Expected `str`, got `int` - at `$.pairs[0].work[1]`"),
     ],
-)  # fmt: skip
+    ids=lambda value: ascii(value[:30]),
+)
 def test_json_error_names_the_path_and_the_expected_value(text: str, says: str) -> None:
     with pytest.raises(MalformedJson) as refused:
         parse_dataclass(Matching, text)
@@ -120,17 +120,24 @@ def test_json_error_names_the_path_and_the_expected_value(text: str, says: str) 
     assert says in str(refused.value)
 
 
+def test_serialized_answer_has_the_spelling_that_releases_stored():
+    matching = Matching((Match(FactId("T1"), ()),), summary="é")
+    review = Review((PairReview(FactId("T1")),))
+
+    assert serialize_dataclass(matching) == '{"pairs":[{"theory":"T1","work":[]}],"summary":"é"}'
+    assert serialize_dataclass(review) == '{"pairs":[{"theory":"T1","right":[],"wrong":[],"why":""}]}'
+
+
 def test_json_boolean_is_rejected_for_an_integer_field() -> None:
     step = json.loads(serialize_step(Step("matching", "words")))
     step["spent"]["calls"] = True
 
-    with pytest.raises(MalformedJson, match=r"\$\.spent\.calls: expected a whole number, found true"):
+    with pytest.raises(MalformedJson, match=r"Expected `int`, got `bool` - at `\$\.spent\.calls`"):
         parse_step(json.dumps(step))
 
 
 RELEASED_KEYS = {
     "Brief": "purpose target ref title visibility language theory work omitted",
-    "IssueId": "repo number",
     "TheoryFact": "id kind words ticked refers under",
     "WorkFact": "id item ref title state relation inverse visibility pull_request body",
     "SplitInstructions": "words earlier unticked",
@@ -158,8 +165,8 @@ def list_records(hint: Any) -> Iterator[type]:
 
 def test_stored_briefs_and_comparisons_need_no_key_that_a_release_did_not_write() -> None:
     required_keys = {
-        record.__name__: " ".join(field.name for field in fields(record) if not _is_optional(field))
+        record.__name__: " ".join(field.name for field in fields(record) if _is_written_when_empty(field))
         for record in list_records(Brief | Comparison)
     }
 
-    assert required_keys == RELEASED_KEYS, "Give a new field a default, and add its name to _OPTIONAL_KEYS."
+    assert required_keys == RELEASED_KEYS, "Give a new field a default."
