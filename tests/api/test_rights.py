@@ -17,7 +17,8 @@ from bot.basics.errors import Outage, UserMistake
 from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, Permission, Relation
 from bot.features.agents.runs.service.agent_callers import build_agent_caller
-from bot.features.agents.runs.service.handlers import _build_issue_scoped_caller, _find_attempts_by_token
+from bot.features.agents.runs.service.endings import _find_attempts_by_token
+from bot.features.agents.runs.service.handlers import _build_issue_scoped_caller
 from bot.features.agents.runs.service.known_runners import KnownRunners
 from bot.features.agents.runs.service.listing import build_listing
 from bot.features.agents.runs.service.reports import ReportStore

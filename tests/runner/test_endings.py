@@ -215,7 +215,10 @@ async def test_run_once_fails_for_a_profile_that_is_already_paused(lab: Lab) -> 
 @pytest.mark.long
 @run_test_in_lab
 async def test_run_once_fails_and_suggests_takeover_while_the_installation_is_on_standby(lab: Lab) -> None:
-    with patch("bot.features.agents.runs.service.starting.is_standing_back", return_value=True):
+    with (
+        patch("bot.features.agents.runs.service.starting.is_standing_back", return_value=True),
+        patch("bot.features.agents.runs.service.next_work.is_standing_back", return_value=True),
+    ):
         code, said = await run_with_lab_profile(lab, "--once")
 
     assert (code, "`ecos takeover`" in said) == (1, True)

@@ -18,7 +18,7 @@ from bot.features.agents.runs.facts import BeatCalled, EndCalled, StartCalled
 from bot.features.agents.runs.plan_review.facts import PlanReviewCalled
 from bot.features.agents.runs.plan_review.rules import decide_plan_review
 from bot.features.agents.runs.rules import apply_heartbeat, decide_runner_call
-from bot.features.agents.runs.service.handlers import _should_log_heartbeat
+from bot.features.agents.runs.service.heartbeats import _should_log_heartbeat
 from bot.features.agents.runs.watcher import build_lost_job_call, build_vanished_end_call
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.accounts import find_booking, find_job_booking, get_profile_account

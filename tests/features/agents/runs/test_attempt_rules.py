@@ -8,7 +8,7 @@ from bot.features.agents.runs import rules
 from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.runs.bookings.metering import estimate_lost_time
 from bot.features.agents.runs.facts import BaseCalled, BeatCalled, EndCalled, LimitsCalled, StartCalled
-from bot.features.agents.runs.service.handlers import _should_log_heartbeat
+from bot.features.agents.runs.service.heartbeats import _should_log_heartbeat
 from bot.features.agents.runs.turns.guard import count_closed_pulls
 from bot.record.clients import AgentAttemptEnding as Ending
 from bot.state.feature_tables.accounts import ProfilePause, RunnerBackoff, get_profile_account

@@ -182,5 +182,5 @@ async def test_attempt_is_ended_and_not_resumed_if_it_could_not_start_now(rows):
     caller = replace(await build_runner([REQUESTED, *rows]), holder=SLOT)
     calls = RecordingCalls(caller.state)
 
-    assert await AttemptStarter(calls, None, None)._resume_attempt(caller, None) is None
+    assert await AttemptStarter(calls, None)._resume_attempt(caller, None) is None
     assert [call.ending for call in calls.submitted] == [Ending.VANISHED]

@@ -6,7 +6,8 @@ import pytest
 
 from bot.basics.record import replace
 from bot.basics.vocabulary import Relation
-from bot.features.agents.runs.service.handlers import _find_attempts_by_token, _should_log_heartbeat
+from bot.features.agents.runs.service.endings import _find_attempts_by_token
+from bot.features.agents.runs.service.heartbeats import _should_log_heartbeat
 from bot.features.agents.runs.service.reviews import record_review_use
 from bot.features.agents.runs.service.units import (
     compute_remaining,

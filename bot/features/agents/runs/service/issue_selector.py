@@ -281,8 +281,18 @@ class IssueSelector:
             if item not in self._startable_blocked_issues
         ]
         reasons[SKIP_REASON_TEXTS[TurnCause.HELD]] += on_hold
+        return self._describe_reasons(reasons, {item.repo for item in items}, has_other_items=bool(sorted_items.others))
+
+    def _describe_reasons(
+        self, reasons: Mapping[str, Sequence[IssueId]], repos: set[RepoId], *, has_other_items: bool
+    ) -> tuple[str, str]:
+        """Return the reason code and the message for the issues that cannot start, which ``reasons`` has by text.
+
+        ``repos`` are the repositories with ready issues.
+        """
+        caller = self._caller
         placeholders = {"label": self._state.policy.agent_rules.runner_label, "profile": self.budget.profile}
-        placeholders["retry"] = self._format_next_retry_time({item.repo for item in items})
+        placeholders["retry"] = self._format_next_retry_time(repos)
         waiting = (item.repo for item in reasons.get(SKIP_REASON_TEXTS[TurnCause.BASE], ()) if item.repo in caller.sees)
         placeholders["repository"] = "OWNER/REPO"
         advice_by_fault = dict(_ADVICE_BY_FAULT)
@@ -292,7 +302,7 @@ class IssueSelector:
                 advice_by_fault[TurnCause.BASE] = _LOCAL_FILE_ADVICE
         parts = [self._describe_issues(issues, text, placeholders) for text, issues in reasons.items() if issues]
         fallback_text = "the plan has no open work" if self.plan else "no issue is open"
-        if sorted_items.others and not self.plan:
+        if has_other_items and not self.plan:
             fallback_text = "no open issue is work for an agent"
         if self.issue and is_persons_pull(self.issue, self._state):
             fallback_text = f"no repair of {caller.format_item_name(self.issue)} is due now"
