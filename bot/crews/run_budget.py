@@ -29,13 +29,17 @@ class RunBudget:
         """Count the maximum cost of one call as spent, and return it. Raises :class:`BudgetExhausted`."""
         if self._price is None and self._allowance.micros < NO_LIMIT_THRESHOLD_MICROS:
             raise BudgetExhausted("there is a budget of money, but nobody said what the model costs")
-        cost = self._compute_call_cost(prompt_tokens, answer_tokens)
+        cost = self.compute_call_cost(prompt_tokens, answer_tokens)
         for resource, left, needed in self._list_remaining_and_needed(cost):
             if needed > left:
                 show = format_dollars if resource == "dollars" else str
                 raise BudgetExhausted(f"the budget of {resource} is used up: {show(left)} left, {show(needed)} needed")
         self.spent += cost
         return cost
+
+    def covers(self, cost: ModelUsage) -> bool:
+        """Return whether enough is left to reserve ``cost`` for a call."""
+        return all(needed <= left for _, left, needed in self._list_remaining_and_needed(cost))
 
     def settle_reservation(self, reserved: ModelUsage, used: ModelUsage) -> ModelUsage:
         """Replace what was ``reserved`` for a call by what it ``used``, and return the latter."""
@@ -59,9 +63,10 @@ class RunBudget:
 
     def compute_usage(self, prompt_tokens: int, answer_tokens: int, millis: int) -> ModelUsage:
         """Return the cost of one finished call, including its time."""
-        return self._compute_call_cost(prompt_tokens, answer_tokens) + ModelUsage(millis=millis)
+        return self.compute_call_cost(prompt_tokens, answer_tokens) + ModelUsage(millis=millis)
 
-    def _compute_call_cost(self, prompt_tokens: int, answer_tokens: int) -> ModelUsage:
+    def compute_call_cost(self, prompt_tokens: int, answer_tokens: int) -> ModelUsage:
+        """Return the cost of one call without its time, which is what the call reserves."""
         micros = self._price.compute_cost(prompt_tokens, answer_tokens) if self._price else 0
         return ModelUsage(1, prompt_tokens + answer_tokens, 0, micros)
 

@@ -148,8 +148,9 @@ def _check_daily_budget(crew_settings: CrewSettings, left: ModelUsage) -> Diagno
     has_dollar_limit = crew_settings.day.micros != UNBOUNDED
     model = crew_settings.model
     answer_tokens = model.fit_answer_tokens(free_tokens=model.context, reasons=False)
-    smallest_call = RunBudget(left, model.price).compute_usage(prompt_tokens=0, answer_tokens=answer_tokens, millis=1)
-    if smallest_call.cap_at(crew_settings.day) != smallest_call:
+    budget = RunBudget(left, model.price)
+    smallest_call = budget.compute_call_cost(prompt_tokens=0, answer_tokens=answer_tokens)
+    if not RunBudget(crew_settings.day, model.price).covers(smallest_call):
         cost = f" and {format_dollars(smallest_call.micros)} dollars" if has_dollar_limit else ""
         return report_warning(
             "crews, budget",
@@ -158,7 +159,7 @@ def _check_daily_budget(crew_settings: CrewSettings, left: ModelUsage) -> Diagno
         )
     money = f", {format_dollars(left.micros)} dollars" if has_dollar_limit else ""
     remaining_text = f"{left.calls} calls, {left.tokens} tokens, {left.millis // 1000} s{money}"
-    if smallest_call.cap_at(left) != smallest_call:
+    if not budget.covers(smallest_call):
         return report_warning(
             "crews, budget",
             f"used up: {remaining_text} left until midnight UTC; until then drafts are made without a model. "
