@@ -17,7 +17,7 @@ from bot.dashboard.code_spans import render_code_spans
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import NotFound, Page, PageData
 from bot.dashboard.review.long_texts import split_long_text
-from bot.dashboard.review.reasons import drop_quoted_reason, is_note, locate_places, select_doubts
+from bot.dashboard.review.reasons import drop_quoted_reason, is_note, locate_places
 from bot.dashboard.review.remarks.lines import index_lines, list_unplaced_remarks, place_remarks
 from bot.dashboard.translation import Translations
 from bot.record.plain import to_plain
@@ -110,7 +110,7 @@ def get_template_environment(language: Language) -> Environment:
         index_lines=index_lines, place_remarks=place_remarks, list_unplaced_remarks=list_unplaced_remarks
     )
     environment.globals.update(locate_places=locate_places, split_long_text=split_long_text)
-    environment.globals.update(drop_quoted_reason=drop_quoted_reason, select_doubts=select_doubts)
+    environment.globals.update(drop_quoted_reason=drop_quoted_reason)
     environment.tests["note"] = is_note
     environment.globals.update(count_filled_cells=count_filled_cells)
     environment.globals.update(group_equal=group_equal, group_repeated=group_repeated)

@@ -1,12 +1,12 @@
 """Renders the reasons of a verdict for GitHub, with names as code and a model's words as a quotation."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from textwrap import indent
 
 from bot.basics.vocabulary import Language
 from bot.findings.marks import CUT_LINE
 from bot.findings.remark import Remark
-from bot.findings.wording import MAX_NAMES_PER_REMARK, WordedVerdict, word_unshown_names
+from bot.findings.wording import MAX_NAMES_PER_REMARK, WordedFinding, word_unshown_names
 from bot.record.proof import MAX_PROOF_TEXT_CHARS
 from bot.text.disarm import disarm_text, quote_disarmed
 from bot.text.escape import quote_as_code
@@ -14,11 +14,11 @@ from bot.text.escape import quote_as_code
 MAX_VERDICT_CHARS = 8_000
 
 
-def render_reasons(verdict: WordedVerdict, language: Language, length: int = MAX_VERDICT_CHARS) -> str:
-    """Return the reasons of ``verdict`` as a list of about ``length`` characters at most."""
+def render_reasons(reasons: Sequence[WordedFinding], language: Language, length: int = MAX_VERDICT_CHARS) -> str:
+    """Return the ``reasons`` of a verdict as a list of about ``length`` characters at most."""
     rows = []
-    for reason in verdict.reasons:
-        details = render_remarks(reason.details, language, length // len(verdict.reasons))
+    for reason in reasons:
+        details = render_remarks(reason.details, language, length // len(reasons))
         rows.append(f"- {reason.words}\n{indent(details, '  ')}".rstrip())
     return cut_between_lines("\n".join(rows), length)
 

@@ -315,7 +315,7 @@ def test_review_lists_decisions_as_the_agents_escaped_words(capsys):
 
     printed = capsys.readouterr().out
     shown = anna.html(path_of(harness))
-    assert f"{harness.issue} > Cents" in printed
+    assert f"{harness.issue}\n    > Cents" in printed
     assert "Decisions to review" in shown
     assert shown.count("Cents") == 1
     assert MARKUP not in shown
@@ -340,7 +340,7 @@ def test_conflict_is_no_request_for_changes_and_its_repair_repeats_no_decision(c
     review = Visitor(harness, "anna").json(path_of(harness))
     assert [row["agent_decision"] for row in review["decisions"]] == ["Cents", "Euros"]
     show_review(review)
-    assert f"{harness.issue} > Cents\n  {harness.issue}, in a repair > Euros" in capsys.readouterr().out
+    assert f"{harness.issue}\n    > Cents\n  {harness.issue} (in a repair)\n    > Euros" in capsys.readouterr().out
     assert Visitor(harness, "anna").html(path_of(harness)).count("in a repair") == 1
 
 

@@ -8,7 +8,8 @@ import re
 import pytest
 
 from bot.basics.vocabulary import Language
-from bot.dashboard.translation import Translations
+from bot.features.oversight.review import sections
+from bot.features.oversight.review.sections import SectionKind
 from bot.findings.finding import Finding
 from bot.findings.kinds import FindingKind, Verdict, Weight
 from bot.findings.wording import TEXTS, word_finding
@@ -41,16 +42,15 @@ OMITTED_ON = {
     FindingKind.UNREAD_COMMAND: {Surface.WHOLE_PLAN, Surface.REVIEW_JSON, *SHORT_REVIEWS},
     # A job of a runner renews the description, and this night has no such runner.
     FindingKind.NEW_FAILURES: {Surface.DESCRIPTION},
-    # The terminal lists these among the plan's issues, with what each waits for.
+    # The terminal lists it among the plan's issues, with what it waits for.
     FindingKind.MISSING: {Surface.PLAN_SUMMARY, Surface.WHOLE_PLAN},
-    FindingKind.MANUAL_STEP: {Surface.PLAN_SUMMARY, Surface.WHOLE_PLAN},
 }
-TOPICS_OF_PAGE = {
-    FindingKind.MISSING: "Still missing",
-    FindingKind.NO_CHANGE: "No change needed",
-    FindingKind.UNANSWERED: "Unanswered comments",
+SECTIONS_OF_PAGE = {
+    FindingKind.MISSING: SectionKind.MISSING,
+    FindingKind.NO_CHANGE: SectionKind.UNCONFIRMED,
+    FindingKind.UNANSWERED: SectionKind.UNANSWERED,
 }
-"""The review's page lists these under a label of their own, in place of the sentence."""
+"""The review's page lists these under a title of their own, in place of the sentence."""
 AWAITED_BY_MERGE = {FindingKind.RERUN_LATER, FindingKind.RERUN_DUE}
 """Nobody merges despite these, so they need no second comment."""
 STOPPING_MERGE = {FindingKind.REPAIR_RUNS, FindingKind.CHANGES_REQUESTED, FindingKind.WISH_WITH_PLANNER}
@@ -127,8 +127,9 @@ def test_finding_is_on_each_surface_that_should_show_it(kind, language):
     sentence = say_what_happened(finding, night, language)
     for surface, text in shown.items():
         if surface in due:
-            topic = TOPICS_OF_PAGE.get(kind) if surface is Surface.REVIEW_PAGE else None
-            assert (Translations(language).gettext(topic) if topic else sentence) in text, surface
+            section = SECTIONS_OF_PAGE.get(kind) if surface is Surface.REVIEW_PAGE else None
+            words = sections.TEXTS[language].section_title(kind=section.value) if section else sentence
+            assert words in text, surface
             assert all(evidence in text for evidence in list_evidence(finding, surface)), surface
         elif surface in MERGE_LISTS or surface in OMITTED_ON.get(kind, ()):
             assert sentence not in text, surface

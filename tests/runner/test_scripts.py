@@ -132,7 +132,7 @@ async def test_review_names_a_scripts_equal_diffs_once_and_the_repository_withou
         await say("/ecos plan")
 
         thread = "".join(lab.comments(plan))
-        for words in ("One by one: [odd", "whose diff is the same in 1 more", "**Needed no change:** [done"):
+        for words in ("One by one: [odd", "The same diff in 2 pull requests", "**Needed no change**\n\n- [done"):
             assert words in thread
         async with lab.command("plan", plan) as review:
             assert "The agent says" not in (await review)[1]

@@ -34,6 +34,7 @@ from bot.features.oversight.awareness.next_step.step import StepKind
 from bot.features.oversight.awareness.signal import AwarenessRuleId
 from bot.features.oversight.awareness.stage.position import PlanCondition
 from bot.features.oversight.preflight.in_proposal.texts import _GITHUB_PROBLEMS
+from bot.features.oversight.review.sections import SectionKind
 from bot.features.plans.drafts.details import MasterStatus
 from bot.features.plans.drafts.facts import DraftEndReason
 from bot.features.plans.drafts.research.matcher import ReferenceStatus
@@ -146,6 +147,7 @@ WALKS: dict[str, Iterable[str]] = {
     "features/oversight/preflight/in_proposal:base_test:outcome": _BASE_TESTS,
     "features/oversight/preflight/in_proposal:finding:problem": without(Problem, Problem.NO_BASE, *_GITHUB_PROBLEMS),
     "features/oversight/review:plan_wait:state": ("", *_DEPENDENCY_STATES),
+    "features/oversight/review:section_title:kind": SectionKind,
     "features/plans/drafts:activity:stage": without(DraftStage, DraftStage.STARTING, *AGENT_STAGES),
     "features/plans/drafts:agent_activity:stage": AGENT_STAGES,
     "features/plans/drafts:approved:purpose": DraftPurpose,

@@ -11,20 +11,16 @@ from bot.cli.output.summary import print_wrapped, quote_command, wants_all
 from bot.cli.plans.next_step import build_step_finder, describe_next_step
 from bot.cli.plans.proposal_address import describe_proposal_address
 from bot.cli.plans.proposal_summary import can_summarize_proposal, read_open_proposals, show_proposal_summary
-from bot.cli.plans.remarks import format_remarks
 from bot.cli.plans.review import (
     describe_checks,
-    describe_doubts,
-    describe_no_change_reasons,
     describe_pull_state,
-    format_diff_address,
+    describe_sections,
     show_review,
 )
 from bot.cli.plans.stage import find_stage, format_headline
 from bot.features.agents.runs.turn import Mover
 from bot.features.oversight.awareness.stage.usage import sum_plan_usage
 from bot.features.oversight.review.data import MissingIssue, PullReview, Review
-from bot.features.oversight.review.groups import keep_doubts
 from bot.features.oversight.review.issue_review import name_item
 from bot.features.oversight.review.plan_command import (
     TEXTS,
@@ -33,7 +29,8 @@ from bot.features.oversight.review.plan_command import (
     render_partly_merged_cycle,
     shorten_failing_stops,
 )
-from bot.features.oversight.review.plan_comment.evidence import PlanEvidence
+from bot.features.oversight.review.plan_comment.opening import summarize_doubts
+from bot.features.oversight.review.sections import SectionKind
 from bot.features.pulls.merging.predicting.prediction import predict_from_state
 from bot.features.pulls.merging.predicting.prediction_texts import describe_merge_condition, explain_sequence
 from bot.features.pulls.merging.request.prediction_data import HaltedPull
@@ -48,6 +45,7 @@ from bot.work.plan import find_contained_work
 from bot.work.reasons import WorkStatus
 
 _STATUSES_WITH_REASONS = (WorkStatus.BLOCKED.value, WorkStatus.ON_HOLD.value)
+_KINDS_IN_TABLE = (SectionKind.NOTHING_FOUND, SectionKind.MISSING)
 
 
 class PlanSummary:
@@ -86,10 +84,8 @@ class PlanSummary:
         if rows:
             print_wrapped([""])
             show_table(("issue", "pull request", "state", "title"), rows)
-        doubts = describe_doubts(_keep_only_doubts(self._review), MAX_NAMES_PER_REMARK)
-        print_wrapped([*doubts, *self._describe_pulls()])
-        closed_on_agents_word = [issue for issue in self._review.needed_no_change if issue.agent_reason]
-        print_wrapped(describe_no_change_reasons(closed_on_agents_word))
+        sections = describe_sections(_keep_only_doubts(self._review), _KINDS_IN_TABLE, MAX_NAMES_PER_REMARK)
+        print_wrapped([*sections, *self._describe_pulls()])
         if self._step.can_merge and not self._prediction.asked_github:
             print_wrapped([f"\n{TEXTS[self._audience.language].plan_unasked()}"])
         if self._review.pull_requests:
@@ -111,7 +107,7 @@ class PlanSummary:
         if self._stage:
             yield format_headline(self._stage, sum_plan_usage(self._item, self._audience.work))
         if self._review.pull_requests:
-            doubts = strip_github_markup(PlanEvidence(self._item, self._audience).summarize_doubts())
+            doubts = strip_github_markup(summarize_doubts(self._item, self._review, self._audience))
             yield collapse_whitespace(f"{self._describe_prospect()} {doubts}")
         elif not (self._stage or self._ending):
             yield "It has no open pull request."
@@ -169,14 +165,6 @@ class PlanSummary:
             yield from notes[names[0]]
         for path in self._explained.sequence.halves:
             yield f"\n{strip_github_markup(render_partly_merged_cycle(path, audience))}"
-        for group in self._review.equal_diffs:
-            yield f"\nThe same diff in {len(group)} pull requests: {', '.join(pull.name for pull in group)}"
-            yield f"  Read it once: {format_diff_address(group[0])}"
-        equal = {pull for group in self._review.equal_diffs for pull in group}
-        others = [pull.item for pull in self._review.pull_requests if pull.item not in equal]
-        if equal and others:
-            yield "\nOther diffs to read:"
-            yield from (f"  {format_diff_address(pull)}" for pull in others)
 
 
 def _repeats_request(halted: HaltedPull, state: State) -> bool:
@@ -202,8 +190,6 @@ def _describe_pull(pull: PullReview, remark: str, *, is_repeated: bool) -> Itera
     if checks.failed or checks.running or checks.skipped or checks.missing or checks.is_unstable:
         yield f"  Checks: {describe_checks(checks)}"
     yield from describe_pull_state(pull)
-    for issue in pull.issues:
-        yield from format_remarks(issue.copy_facts, indent=2, max_names=MAX_NAMES_PER_REMARK)
     # Any other verdict gives the gap as a reason.
     if pull.test_gap and all(verdict.result is Verdict.NOTHING_FOUND for verdict in pull.list_verdicts()):
         yield f"  {pull.test_gap}"
@@ -216,7 +202,7 @@ def _describe_missing_issue(issue: MissingIssue) -> str:
 
 
 def _keep_only_doubts(review: Review) -> Review:
-    """Return ``review`` without the remarks that lower no verdict, and without a plan's review that found nothing."""
+    """Return ``review`` without a plan's review that found nothing, and the ended issues that only need a row."""
     plan_review = review.plan_review
     covers_all = plan_review and not plan_review.is_outdated and len(plan_review.heads) >= len(review.pull_requests)
     if plan_review and covers_all and plan_review.status == "nothing-found":
@@ -224,7 +210,8 @@ def _keep_only_doubts(review: Review) -> Review:
     has_all_comments = review.conversation.is_complete or not review.pull_requests
     return replace(
         review,
-        verdicts=[replace(row, verdict=keep_doubts(row.verdict)) for row in review.verdicts],
+        needed_no_change=[issue for issue in review.needed_no_change if issue.agent_reason],
+        dropped=[item for item in review.dropped if any(row.item == item for row in review.verdicts)],
         plan_review=plan_review,
         conversation=replace(review.conversation, is_complete=has_all_comments),
     )

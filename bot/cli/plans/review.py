@@ -1,6 +1,6 @@
-"""Prints what ``ecos plan`` says below the merge order: what each pull request brings, and what is missing."""
+"""Prints what ``ecos plan`` says below the merge order: the review's sections, and what each pull request brings."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.basics.vocabulary import IssueId, Language
@@ -8,25 +8,22 @@ from bot.cli.client.remote import call_as_operator
 from bot.cli.client.service import read_live_facts
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.output.markdown import is_stdout_terminal, show_sentences
-from bot.cli.plans.conversation import format_conversation
-from bot.cli.plans.merge_summary import describe_shared_lines, format_item_names, format_pin_side_effect
+from bot.cli.plans.merge_summary import describe_shared_lines, format_pin_side_effect
 from bot.cli.plans.remarks import format_remarks
-from bot.cli.plans.verdicts import format_plan_review, format_reasons, format_review_cost
+from bot.cli.plans.sections import format_item, format_reasons, format_section
 from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.oversight.review.builder import describe_review
 from bot.features.oversight.review.data import (
     IssueReview,
     MergeProgress,
-    NamedItem,
     PassConditions,
     PullReview,
     PushedCommitReview,
     Review,
-    ReviewWarning,
-    UnchangedIssue,
 )
-from bot.features.oversight.review.groups import group_verdicts, remove_from_groups
+from bot.features.oversight.review.groups import remove_from_groups
 from bot.features.oversight.review.plan_command import SHORT_SHA_LENGTH
+from bot.features.oversight.review.sections import SectionKind, list_sections
 from bot.features.pulls.merging.comments.report import CommentReport
 from bot.features.pulls.merging.findings.listing import foresee_scope
 from bot.features.pulls.merging.observed.observed_findings import ObservedFinding, list_comment_findings
@@ -46,7 +43,6 @@ from bot.orchestrator.why.waits import STOPPED_BOT_REPORT
 from bot.record.plain import from_plain
 from bot.state.feature_tables.merges import MergeStage
 from bot.state.views import get_issue_ref
-from bot.text.equal_diffs import group_equal, group_repeated
 
 CHECKS_TIMEOUT_SECONDS = 15
 
@@ -88,9 +84,10 @@ def describe_judged_review(
 
 
 def show_review(document: object) -> None:
-    """Print the JSON of a ``Review``: what is doubtful, each pull request, and the work that is missing."""
+    """Print the JSON of a ``Review``: its sections, and then each pull request."""
     review = from_plain(Review, document)
-    for text in describe_doubts(review):
+    # An issue with nothing found has its verdict below its pull request.
+    for text in describe_sections(review, without=(SectionKind.NOTHING_FOUND,)):
         print_safe_text(text)
     pulls = {pull.item: pull for pull in review.pull_requests}
     groups = [[pulls.pop(item) for item in group] for group in review.equal_diffs]
@@ -98,105 +95,37 @@ def show_review(document: object) -> None:
         show_sentences(("", *_describe_pull(pull)))
     for group in groups:
         show_sentences(("", *_describe_equal_pulls(group)))
-    _show_work_left_out(review)
 
 
-def describe_doubts(review: Review, max_names: int | None = None) -> Iterator[str]:
-    """Yield all that needs a look. A verdict's reason names at most ``max_names`` tests or files."""
+def describe_sections(review: Review, without: Collection[SectionKind], max_names: int | None = None) -> Iterator[str]:
+    """Yield the notices of ``review``, and its sections. A remark names at most ``max_names`` tests or files."""
     for row in review.reverts:
         yield f"\n{row.words}"
     for harm in review.harmed_branches:
         yield f"\n{harm}"
-    yield from _describe_warnings(review)
-    yield from format_conversation(review.conversation)
-    for wish in review.wishes:
-        yield f"\nA wish of {_name_person(wish.by)}: {' '.join(wish.text.split())}\n  {wish.outcome}"
-        if wish.planner_reply:
-            yield f"  The planner, in the model's words > {' '.join(wish.planner_reply.split())}"
-    if review.plan_review:
-        yield "\n".join(("", *format_plan_review(review.plan_review)))
-    yield from _describe_verdicts(review, Verdict.WORTH_A_LOOK, max_names)
-    if review.decisions:
-        yield "\nDecisions to review, in the agents' own words:"
-    for decision in review.decisions:
-        when = ", in a repair" if decision.is_from_repair else ""
-        yield f"  {decision.item.name}{when} > {decision.agent_decision}"
-    yield from _describe_verdicts(review, Verdict.NOT_CHECKED, max_names)
+    if review.left_out_repositories:
+        yield f"\nRepositories: {'; '.join(review.left_out_repositories)}."
+    for section in list_sections(review, Language.ENGLISH):
+        if section.kind not in without:
+            yield from format_section(section, max_names)
+        if section.kind is SectionKind.PLAN_REVIEW and (report := review.plan_review) and report.seconds:
+            yield f"  {_format_review_cost(report.seconds, report.dollars)}"
     names_unread_threads = any(warning.kind is FindingKind.UNREAD_COMMENTS for warning in review.warnings)
     if not (review.conversation.is_complete or names_unread_threads):
         yield "\nGitHub could not be asked for all comments, so some may have reached no agent."
 
 
-def _has_own_section(warning: ReviewWarning) -> bool:
-    """Return whether the review says more of ``warning`` among its verdicts or its missing work."""
-    return warning.is_in_verdict or warning.kind in (FindingKind.MISSING, FindingKind.MANUAL_STEP)
-
-
-def _describe_warnings(review: Review) -> Iterator[str]:
-    shown = (warning for warning in review.warnings if not _has_own_section(warning))
-    for group in group_repeated(shown, lambda row: (row.words, row.url, row.details)):
-        warning = group[0]
-        lines = [f"\nWarning: {format_item_names([row.item.name for row in group])} {warning.words}"]
-        lines += format_remarks(warning.details, indent=2)
-        lines += [f"  {warning.url}"] if warning.url else []
-        yield "\n".join(lines)
-
-
-def _describe_verdicts(review: Review, result: Verdict, max_names: int | None) -> Iterator[str]:
-    rows = [row for row in review.verdicts if row.verdict.result is result]
-    if rows:
-        yield f"\n{rows[0].verdict.words.capitalize()}:"
-    for group in group_verdicts(rows):
-        for alike in group.issues:
-            if len(alike) == 1:
-                where = "" if alike[0].item == alike[0].pull_request else f", in {alike[0].pull_request.name}"
-                yield f"  {_format_item(alike[0].item)}{where}"
-            else:
-                yield f"  {alike[0].item.title}: {', '.join(row.item.name for row in alike)}"
-        yield "\n".join(format_reasons(group.verdict, max_names))
-
-
-def describe_no_change_reasons(issues: Sequence[UnchangedIssue]) -> Iterator[str]:
-    if issues:
-        yield "\nNeeded no change:"
-    for alike in group_equal(issues, lambda issue: (issue.agent_reason,)):
-        yield f"  {', '.join(issue.item.name for issue in alike)}"
-        yield from (f"    > {line}" for line in alike[0].agent_reason.splitlines())
-
-
-def _show_work_left_out(review: Review) -> None:
-    for text in describe_no_change_reasons(review.needed_no_change):
-        print_safe_text(text)
-    if review.dropped:
-        print_safe_text("\nDropped:")
-    for item in review.dropped:
-        print_safe_text(f"  {_format_item(item)}")
-    if review.left_out_repositories:
-        print_safe_text(f"\nRepositories: {'; '.join(review.left_out_repositories)}.")
-    if review.missing or review.lines_without_issue:
-        print_safe_text("\nStill missing:")
-    for issue in review.missing:
-        reasons = "; ".join(issue.reasons) or "nobody has begun it"
-        if issue.has_unread_pull:
-            reasons = "ecos has not read its pull request yet"
-        print_safe_text(f"  {_format_item(issue.item)}: {issue.status} ({reasons})")
-        if issue.turn and not issue.has_unread_pull:
-            print_safe_text(f"    {issue.turn['words']}")
-    for line in review.lines_without_issue:
-        print_safe_text(f"  {line}: no issue yet")
+def _format_review_cost(seconds: float, dollars: float | None) -> str:
+    cost = "" if dollars is None else f" and cost ${dollars:.2f}"
+    return f"The review took {seconds:.0f} s{cost}."
 
 
 def _describe_equal_pulls(pulls: Sequence[PullReview]) -> Iterator[str]:
     first = pulls[0].item
-    yield f"The same diff in {len(pulls)} pull requests: {', '.join(pull.item.name for pull in pulls)}"
-    yield f"  Read it once: {format_diff_address(first)}"
+    yield f"Pull requests {', '.join(pull.item.name for pull in pulls)}, with the same diff"
     yield from describe_shared_lines({pull.item.name: [*_list_facts(pull)] for pull in pulls})
     option = " --all" if is_stdout_terminal() else ""
     yield f"  `ecos plan '{first.name}'{option}` shows one of them in full."
-
-
-def format_diff_address(pull: NamedItem) -> str:
-    return f"{pull.url.rsplit('/', 2)[0]}/pull/{pull.number}/files"
 
 
 def _list_facts(pull: PullReview) -> Iterator[str]:
@@ -204,7 +133,6 @@ def _list_facts(pull: PullReview) -> Iterator[str]:
     yield from map(str.strip, _describe_checks_and_state(pull))
     for issue in pull.issues:
         yield f"Verdict: {issue.verdict.words}"
-        yield from format_remarks(issue.copy_facts, indent=0)
         for pushed in issue.deliveries:
             if pushed.agent_summary and not pushed.has_outdated_summary:
                 yield f"The agent says > {' '.join(pushed.agent_summary.split())}"
@@ -215,7 +143,7 @@ def _list_facts(pull: PullReview) -> Iterator[str]:
 
 
 def _describe_pull(pull: PullReview) -> Iterator[str]:
-    yield f"{_format_item(pull.item)}, by {pull.by}"
+    yield f"{format_item(pull.item)}, by {pull.by}"
     yield from _describe_checks_and_state(pull)
     for issue in pull.issues:
         yield from _describe_issue(issue)
@@ -250,17 +178,15 @@ def describe_pull_state(pull: PullReview) -> Iterator[str]:
 
 
 def _describe_verdict(verdict: WordedVerdict, indent: str) -> Iterator[str]:
-    if verdict.result is Verdict.NOTHING_FOUND:
-        yield f"{indent}Verdict: {verdict.words}"
-        yield from (f"{indent[2:]}{line}" for line in format_reasons(verdict))
-    else:
-        yield f"{indent}Verdict: {verdict.words} (see above)"
+    """Yield ``verdict`` with the reasons that lower none. The others are in the sections."""
+    yield f"{indent}Verdict: {verdict.words}{'' if verdict.result is Verdict.NOTHING_FOUND else ' (see above)'}"
+    notes = (reason for reason in verdict.reasons if reason.cause.weight.verdict is Verdict.NOTHING_FOUND)
+    yield from (f"{indent[2:]}{line}" for line in format_reasons(notes))
 
 
 def _describe_issue(issue: IssueReview) -> Iterator[str]:
-    yield f"  {_format_item(issue.item)}"
+    yield f"  {format_item(issue.item)}"
     yield from _describe_verdict(issue.verdict, indent="    ")
-    yield from format_remarks(issue.copy_facts, indent=4)
     for criterion in issue.criteria:
         yield f"    Criterion: {criterion}"
     for pushed in issue.deliveries:
@@ -335,7 +261,7 @@ def _describe_pushed_commit(pushed: PushedCommitReview) -> Iterator[str]:
     if not pushed.has_outdated_review:
         yield from format_remarks(pushed.remarks, indent=6)
     if pushed.proof and (review := pushed.proof.review):
-        yield f"      {format_review_cost(review.seconds, review.dollars)}"
+        yield f"      {_format_review_cost(review.seconds, review.dollars)}"
 
 
 def _describe_test_commands(pushed: PushedCommitReview) -> Iterator[str]:
@@ -347,7 +273,3 @@ def _describe_test_conditions(tested: PassConditions) -> Iterator[str]:
     for sibling in tested.siblings:
         role = f"in place of {sibling.stands_in_for}" if sibling.stands_in_for else "beside it"
         yield f"      With {sibling.repository} at {sibling.commit[:SHORT_SHA_LENGTH]} {role}"
-
-
-def _format_item(item: NamedItem) -> str:
-    return f"{item.name} {item.title}".strip()

@@ -70,6 +70,8 @@ class MergeOutlook:
     obstacles: list[MergeNotice]
     """Why pull requests would stop, or be left out."""
     warnings: list[MergeNotice]
+    missing_diffs: list[MergeNotice]
+    """Those of ``warnings`` that only the page has, and so no section."""
     missing_issues: int
     """The number of the plan's open issues that are in none of ``taken``."""
     is_on: bool
@@ -106,8 +108,9 @@ def describe_outlook(
     """Describe ``prospect`` for a review that has ``rows``."""
     listed = {pull: rows[pull] for pull in prediction.listed if pull in rows}
     stops = [_describe_stop(pull, row, prediction) for pull, row in listed.items() if prediction.will_stop(pull)]
-    notices = [_describe_warning(row, review) for row in review.warnings] if listed else []
-    notices += (MergeNotice(row.item, _NO_DIFF_TEXT) for row in listed.values() if row.may_read_code and not row.diff)
+    warnings = review.warnings if listed else []
+    notices = [MergeNotice(row.item, row.words, row.is_in_verdict, review.has_own_section(row)) for row in warnings]
+    no_diffs = [MergeNotice(row.item, _NO_DIFF_TEXT) for row in listed.values() if row.may_read_code and not row.diff]
     is_waiting = any(halted.pull in listed for halted in prediction.halted)
     outlook = MergeOutlook(
         answer="",
@@ -123,7 +126,8 @@ def describe_outlook(
             *stops,
             *(_describe_omission(row, audience, keeps_backticks=keeps_backticks) for row in prediction.left_out),
         ],
-        warnings=notices,
+        warnings=notices + no_diffs,
+        missing_diffs=no_diffs,
         missing_issues=_count_missing_issues(review.warnings, listed),
         is_on=audience.state.policy.merge,
         asked_github=prediction.asked_github,
@@ -141,16 +145,6 @@ def _describe_stop(pull: IssueId, row: PullRow, prediction: MergePrediction) -> 
     )
     failure = next(failures, None) if MergeCause.TEST_FAILED in causes else None
     return MergeNotice(row.item, row.left_out or "", failure=failure)
-
-
-def _describe_warning(warning: ReviewWarning, review: Review) -> MergeNotice:
-    listed_items = {
-        FindingKind.MISSING: [issue.item for issue in review.missing],
-        FindingKind.NO_CHANGE: [issue.item for issue in review.unchanged],
-        FindingKind.UNANSWERED: [comment.item for comment in review.conversation.unanswered],
-    }
-    has_own_topic = warning.item in listed_items.get(warning.kind, ())
-    return MergeNotice(warning.item, warning.words, warning.is_in_verdict, has_own_topic)
 
 
 def _name_answer(outlook: MergeOutlook, revert_states: set[RevertState]) -> str:

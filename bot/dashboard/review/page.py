@@ -22,6 +22,7 @@ from bot.dashboard.review.proofs import (
 from bot.dashboard.review.remarks.rows import Remarking
 from bot.dashboard.review.remarks.showing import describe_remarks
 from bot.dashboard.review.rows import PullRow, UnchangedRow, build_pull_row, find_named_item
+from bot.dashboard.review.sections import list_page_sections
 from bot.dashboard.review.story import StoryTeller
 from bot.dashboard.review.workflows import WaitingWorkflows, describe_waiting_workflows
 from bot.dashboard.translation import message
@@ -31,6 +32,7 @@ from bot.features.oversight.review.data import Review, UnchangedIssue
 from bot.features.oversight.review.groups import name_equal_diffs
 from bot.features.oversight.review.issue_review import list_verdicts
 from bot.features.oversight.review.pin_review import describe_pins
+from bot.features.oversight.review.sections import Section
 from bot.features.pulls.merging.findings.listing import (
     MergeScope,
     build_known_requested_pulls,
@@ -49,6 +51,7 @@ from bot.state.feature_tables.repairs import get_right_to_ask
 @dataclass(kw_only=True)
 class ReviewPage(Review):
     overview: Overview
+    sections: list[Section]
     remarking: Remarking
     workflows: WaitingWorkflows
     known_heads: list[str]
@@ -138,6 +141,7 @@ async def _show_review(viewer: Viewer, request: Request) -> ReviewPage:
     return ReviewPage(
         **vars(review),
         overview=overview,
+        sections=list_page_sections(review, overview, audience.state.policy.language),
         remarking=remarking,
         workflows=await describe_waiting_workflows(plan, viewer),
         known_heads=sorted({*stored_heads, *_list_heads(review)}),

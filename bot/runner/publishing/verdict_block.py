@@ -24,7 +24,7 @@ def render_verdict_block(
     ``covers_pull`` says that it is about a whole pull request, and not only a runner's commits for an issue.
     """
     texts = _TEXTS[language]
-    blocks = [str(texts.verdict_heading(words=verdict.words)), render_reasons(verdict, language, length)]
+    blocks = [str(texts.verdict_heading(words=verdict.words)), render_reasons(verdict.reasons, language, length)]
     if verdict.result is Verdict.NOTHING_FOUND and not covers_pull:
         blocks.append(str(texts.verdict_scope(issue=issue)))
     return enclose_verdict(issue, "\n\n".join(blocks))

@@ -112,7 +112,8 @@ def test_full_plan_names_who_has_changed_the_source_of_copies_with_equal_diffs(r
 
     review = run_plan(play_night([copy, replace(copy, repo="shop")], store=build_wide_store(["shop"])), "--all")
 
-    assert "The source was changed by: `Sam`" in review.partition("Each:")[2]
+    assert "The source was changed by: `Sam`" in review.partition("About the copies:")[2]
+    assert review.count("`Sam`") == 1
 
 
 @pytest.mark.slow
@@ -139,7 +140,7 @@ def test_plan_leads_to_one_of_the_equal_diffs_and_to_each_other_one(run_plan):
     same = Work("Add a licence", diff_digest="same")
     works = [same, replace(same, repo="shop"), replace(same, repo="odd", diff_digest="other")]
 
-    equal, _, others = run_plan(play_night(works, store=build_wide_store(["shop", "odd"]))).partition("Other diffs")
+    others, _, equal = run_plan(play_night(works, store=build_wide_store(["shop", "odd"]))).partition("The same diff")
 
     assert (equal.count("/files"), others.count("/files"), "/odd/" in others) == (1, 1, True)
 

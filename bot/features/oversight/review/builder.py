@@ -1,6 +1,6 @@
 """Builds the data that a person needs to review the pull requests of a plan, without the diffs.
 
-The dashboard and ``ecos plan`` both show it. The functions are pure.
+``sections.py`` lays it out for the terminal, the comment and the page. The functions are pure.
 """
 
 from collections.abc import Collection, Sequence
@@ -136,6 +136,8 @@ def describe_review(
     }
     progress = compute_progress(plan, work)
     count = count_plan(plan, work)
+    # A remark on an issue may come from a terminal, and is not for the readers of the plan's thread.
+    with_remarks = () if audience.where else (*covered, *missing)
     return Review(
         item=name_item(plan, audience),
         done=count.done,
@@ -147,7 +149,7 @@ def describe_review(
         equal_diffs=name_equal_diffs(heads, audience),
         verdicts=list_verdicts(pulls),
         warnings=describe_warnings(plan, warnings, audience, language),
-        wishes=describe_wishes(plan, audience, language, issues=(*covered, *missing), keeps_backticks=keeps_backticks),
+        wishes=describe_wishes(plan, audience, language, issues=with_remarks, keeps_backticks=keeps_backticks),
         plan_review=describe_plan_review(plan, audience, language, keeps_backticks=keeps_backticks),
         harmed_branches=describe_harmful_landings(plan, audience, language, keeps_backticks=keeps_backticks),
         reverts=describe_reverts(plan, audience, language),

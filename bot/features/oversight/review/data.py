@@ -13,7 +13,7 @@ from bot.features.agents.runs.turns.texts import TurnDescription
 from bot.features.agents.split.wishes.texts import WishRow
 from bot.features.pulls.merging.request.arguments import CheckSummary, PinSideEffect
 from bot.findings.command_results import CommandResults
-from bot.findings.kinds import FindingKind
+from bot.findings.kinds import FindingKind, Verdict
 from bot.findings.remark import Remark
 from bot.findings.wording import WordedVerdict
 from bot.record.pins import PackageChange
@@ -29,6 +29,11 @@ class NamedItem(Record):
     title: str
     state: str | None
     url: str
+
+    @property
+    def diff_url(self) -> str:
+        """The address of the diff, if the item is a pull request."""
+        return f"{self.url.rsplit('/', 2)[0]}/pull/{self.number}/files"
 
 
 class RevertRow(Record):
@@ -313,3 +318,19 @@ class Review:
     left_out_repositories: list[str]
     """Phrases that name the repositories without which a batch goes on, and say why."""
     lines_without_issue: list[str]
+
+    def select_verdicts(self, result: Verdict) -> list[VerdictRow]:
+        """Return the verdicts with this ``result``, except those on dropped work."""
+        return [row for row in self.verdicts if row.verdict.result is result and row.item not in self.dropped]
+
+    def has_own_section(self, warning: ReviewWarning) -> bool:
+        """Return whether ``warning`` is about one of the unanswered comments, or an issue without a pull request."""
+        match warning.kind:
+            case FindingKind.MISSING:
+                return any(issue.item == warning.item for issue in self.missing)
+            case FindingKind.NO_CHANGE:
+                return any(issue.item == warning.item for issue in self.unchanged)
+            case FindingKind.UNANSWERED:
+                return any(comment.item == warning.item for comment in self.conversation.unanswered)
+            case _:
+                return False

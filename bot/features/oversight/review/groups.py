@@ -26,14 +26,14 @@ class VerdictGroup:
     """Those with the same title are together."""
 
 
-def find_equal_diffs(heads: Mapping[IssueId, str], audience: Audience) -> list[list[IssueId]]:
+def _find_equal_diffs(heads: Mapping[IssueId, str], audience: Audience) -> list[list[IssueId]]:
     """Find the groups of pull requests that have the same diff at their ``heads``, the smallest group first."""
     groups = group_equal(heads, lambda pull: _find_digest(pull, heads[pull], audience))
     return sorted((group for group in groups if len(group) > 1), key=len)
 
 
 def name_equal_diffs(heads: Mapping[IssueId, str], audience: Audience) -> list[list[NamedItem]]:
-    return [[name_item(pull, audience) for pull in group] for group in find_equal_diffs(heads, audience)]
+    return [[name_item(pull, audience) for pull in group] for group in _find_equal_diffs(heads, audience)]
 
 
 def remove_from_groups(groups: list[list[NamedItem]], pulls: Collection[NamedItem]) -> list[list[NamedItem]]:
@@ -54,7 +54,7 @@ def _find_digest(pull: IssueId, head: str, audience: Audience) -> str:
     return next((proof.diff_digest for proof in proofs if proof), "")
 
 
-def make_verdict_key(verdict: WordedVerdict, title: str) -> Hashable:
+def _make_verdict_key(verdict: WordedVerdict, title: str) -> Hashable:
     """Return what the verdicts of issues must share to be shown once. One that is worth a look has no key."""
     if verdict.result is Verdict.WORTH_A_LOOK:
         return None
@@ -73,6 +73,6 @@ def group_verdicts(rows: Iterable[VerdictRow]) -> list[VerdictGroup]:
             verdict=keep_doubts(group[0].verdict) if len(group) > 1 else group[0].verdict,
             issues=group_equal(group, lambda row: row.item.title),
         )
-        for group in group_repeated(rows, lambda row: make_verdict_key(row.verdict, row.item.title))
+        for group in group_repeated(rows, lambda row: _make_verdict_key(row.verdict, row.item.title))
     )
     return sorted(groups, key=lambda group: group.verdict.result.rank)

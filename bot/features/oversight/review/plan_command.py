@@ -1,6 +1,6 @@
 """Defines the command ``/ecos plan``, which shows in which order interdependent open pull requests can merge."""
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 
 from bot.basics.errors import Outage
@@ -11,9 +11,11 @@ from bot.commands.canonical import format_item_argument
 from bot.commands.command import Command
 from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.features.agents.runs.head_tests.asking import fetch_head_to_test
+from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
+from bot.features.oversight.review.builder import describe_review
 from bot.features.oversight.review.pin_review import foresee_pins
-from bot.features.oversight.review.plan_comment.evidence import PlanEvidence
 from bot.features.oversight.review.plan_comment.opening import find_shown_outlook, join_blocks, render_stage
+from bot.features.oversight.review.plan_comment.rendering import render_sections
 from bot.features.pulls.checks.rendering import (
     MAX_NAMES_PER_SENTENCE,
     describe_dependency_state,
@@ -96,8 +98,10 @@ class PlanShown(Message):
         """Render the merge order. A thread also gets the stage and the evidence, which the terminal prints itself."""
         if audience.where is None or self.item not in audience.state.items:
             return _render_merge_sequence(self, audience)
-        evidence = PlanEvidence(self.item, audience)
-        sections = evidence.render_sections() if evidence.has_verdicts_to_show else ()
+        sections: Iterable[str] = ()
+        if _has_verdicts_to_show(self.item, audience):
+            review = describe_review(self.item, audience, audience.language, NO_LIVE_FACTS, self.prediction)
+            sections = render_sections(review, audience)
         stage = render_stage(self.item, audience)
         reverts = render_revert_notices(self.item, audience, audience.language)
         return join_blocks((stage, *reverts, *sections, _render_merge_sequence(self, audience)))
@@ -185,6 +189,17 @@ async def _read_proofs(pull: IssueId, asked: GatherRequest, asking: GatherSource
 
 PLAN_COMMAND_HANDLER = CommandHandler(Plan, _handle_plan)
 PLAN_NEEDS = DecisionNeeds(lambda inbound, state: (), ask=_gather_prediction)
+
+
+def _has_verdicts_to_show(item: IssueId, audience: Audience) -> bool:
+    """Return whether a runner has made or tested any of the work on ``item``, or that is itself a pull request."""
+    state = audience.state
+    return any(
+        pull == item
+        or any(test.proof for test in list_finished_tests(pull, state))
+        or any(audience.can_see_item(issue) for issue, _ in (pull, state))
+        for pull in find_open_pulls(item, audience)
+    )
 
 
 def _render_merge_sequence(message: PlanShown, audience: Audience) -> str:

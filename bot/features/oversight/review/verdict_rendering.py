@@ -52,7 +52,7 @@ def _render_title(verdict: WordedVerdict, issues: Markdown, language: Language) 
 
 def _render_section(issue: IssueId, verdict: WordedVerdict, audience: Audience) -> str:
     heading = _render_title(verdict, audience.render_item_link(issue), audience.language)
-    return f"### {heading}\n\n{render_reasons(verdict, audience.language)}"
+    return f"### {heading}\n\n{render_reasons(verdict.reasons, audience.language)}"
 
 
 def _list_annotations(

@@ -3,7 +3,7 @@
 import pytest
 
 from bot.cli.client.ledger import LedgerView
-from bot.cli.plans.review import describe_doubts
+from bot.cli.plans.review import describe_sections
 from bot.features.agents.reverts.tools.arguments import ListRevert, RequestRevert
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.features.oversight.awareness.stage.description import describe_position
@@ -46,7 +46,7 @@ def read_views(harness):
     anna = Visitor(harness, "anna")
     return {
         "roll-up": read_roll_up(harness),  # It is read first, since a comment would refresh it.
-        "ecos plan": "\n".join(describe_doubts(review)),
+        "ecos plan": "\n".join(describe_sections(review, without=())),
         "ecos merge": " ".join(harness.ask(ListMerge(plan)).reverts),
         **{page: anna.html(format_path(page, plan)) for page in PAGES},
         **{f"{page}.json": anna.html(f"{format_path(page, plan)}.json") for page in PAGES},

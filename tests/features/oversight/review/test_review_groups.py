@@ -45,12 +45,8 @@ def test_page_terminal_and_comment_have_the_same_groups(capsys):
     audience = Audience(night.state, night.history.get_text, "", None, night.now)
     show_review(to_plain(describe_review(night.get_item_id(night.plan), audience, audience.language, NO_LIVE_FACTS)))
     night.comment_and_settle("anna", night.plan, "/ecos plan")
-    texts = {
-        "same diff in 3": capsys.readouterr().out,
-        "the same in 2 more": "".join(night.list_reply_texts(night.plan)),
-    }
-    for words, text in texts.items():
-        assert text.index("test_vat") < text.index(words)
+    for text in (capsys.readouterr().out, "".join(night.list_reply_texts(night.plan))):
+        assert text.index("test_vat") < text.index("The same diff in 3 pull requests")
         assert text.count("No test command ran") == 1
 
     pushed = parse_issue_name(night.pulls["shop1"])

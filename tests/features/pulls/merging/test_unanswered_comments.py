@@ -77,7 +77,7 @@ def test_comment_outlasts_the_commit_of_another_issue_until_its_own_repair_repli
     assert "answered, unchanged" in warning.note
     assert "answered, unchanged" in anna.html(harness.review_path)
     show_review(anna.json(harness.review_path))
-    assert f"> {WORDS}\n  The agent says:\n  > It does so already." in capsys.readouterr().out
+    assert f"> {WORDS}\n    The agent says:\n    > It does so already." in capsys.readouterr().out
 
 
 @pytest.mark.slow

@@ -15,11 +15,13 @@ from bot.features.oversight.awareness.stage.finder import StageFinder
 from bot.features.oversight.awareness.stage.outlook import PLAN_OUTLOOKS, PlanOutlook
 from bot.features.oversight.awareness.stage.position import STAGE_BY_CONDITION, PlanCondition, PlanPosition, PlanStage
 from bot.features.oversight.awareness.stalls import CAUSES_OF_RUNNERS
-from bot.features.oversight.review.plan_comment.evidence import (
+from bot.features.oversight.review.builder import describe_review
+from bot.features.oversight.review.data import Review
+from bot.features.oversight.review.plan_comment.rendering import (
     MAX_LONG_SECTION_CHARS,
     TEXTS,
-    PlanEvidence,
-    render_section,
+    render_list,
+    render_sections,
 )
 from bot.features.pulls.merging.findings.in_thread import render_warnings
 from bot.features.pulls.merging.findings.listing import MergeScope, foresee_scope, list_warnings
@@ -29,10 +31,12 @@ from bot.features.pulls.merging.replies import MergeAccepted, foresee_halts, ren
 from bot.features.pulls.merging.texts import TEXTS as MERGE_TEXTS
 from bot.features.pulls.merging.texts import describe_harm, describe_stage
 from bot.features.pulls.merging.thread_lists import render_remarks_once
-from bot.findings.kinds import FindingKind, Weight
+from bot.findings.kinds import FindingKind, Verdict, Weight
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import render_item_names
 from bot.state.feature_tables.merges import MERGE_REQUESTS, drop_outdated_stop
+from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReviewStage
+from bot.text.templates import Markdown
 
 MAX_TURNS = 50
 MAX_NEXT_TURNS = 3
@@ -124,7 +128,7 @@ def _render_turns(turns: Sequence[Turn], audience: Audience) -> str:
     for turn in turns:
         groups.setdefault((turn.cause, turn.profile) if turn.cause in CAUSES_OF_RUNNERS else turn, []).append(turn)
     rows = [describe_equal_turns(group, audience, audience.language) for group in groups.values()]
-    return render_section(title, rows, audience)
+    return render_list(title, rows, audience)
 
 
 def _render_merges(plan: IssueId, position: PlanPosition, audience: Audience) -> str:
@@ -140,7 +144,7 @@ def _render_merges(plan: IssueId, position: PlanPosition, audience: Audience) ->
     words = {pull: describe_harm(pull, audience, language) for pull, _ in find_harmful_landings(audience, {plan})}
     words |= {requested_pull.pull: describe_stage(requested_pull, audience, language) for requested_pull in requested}
     rows = render_remarks_once([(pull, stage) for pull, stage in words.items() if stage], audience)
-    return render_section(
+    return render_list(
         TEXTS[language].merges(condition=position.condition.value), rows, audience, MAX_LONG_SECTION_CHARS
     )
 
@@ -164,6 +168,20 @@ def _render_early_warnings(plan: IssueId, outlook: PlanOutlook, audience: Audien
     return render_warnings(warnings, audience)
 
 
+def summarize_doubts(item: IssueId, review: Review, audience: Audience) -> Markdown:
+    """Return the sentences that count what deserves a look in the ``review`` of ``item``."""
+    report = review.plan_review
+    stored = PLAN_REVIEWS.of(audience.state).get(item)
+    return TEXTS[audience.language].doubts(
+        doubtful=len(review.select_verdicts(Verdict.WORTH_A_LOOK)),
+        unchecked=len(review.select_verdicts(Verdict.NOT_CHECKED)),
+        has_findings=bool(report and report.findings),
+        is_outdated=bool(report and report.is_outdated),
+        is_under_review=bool(stored and stored.stage is PlanReviewStage.RUNNING),
+        is_pull=len(review.verdicts) == 1 and review.verdicts[0].item == review.verdicts[0].pull_request,
+    )
+
+
 def _render_review(plan: IssueId, outlook: PlanOutlook, step: NextStep, audience: Audience) -> Iterator[str]:
     """Yield the summary of the review, and then its sections."""
     say = TEXTS[audience.language]
@@ -177,11 +195,11 @@ def _render_review(plan: IssueId, outlook: PlanOutlook, step: NextStep, audience
         for finding in list_warnings(MergeScope(pulls, observed), audience)
         if finding.kind.weight is Weight.UNFINISHED
     ]
-    evidence = PlanEvidence(plan, audience)
+    review = describe_review(plan, audience, audience.language, NO_LIVE_FACTS, prediction, scope=scope)
     is_on = audience.state.policy.merge
     is_merge_next = step.kind is StepKind.MERGE and not step.is_elsewhere
     yield say.summary(
-        doubts=evidence.summarize_doubts(),
+        doubts=summarize_doubts(plan, review, audience),
         warnings=len(warnings),
         taken=len(step.merge.mergeable),
         total=len(step.merge.pulls),
@@ -189,7 +207,7 @@ def _render_review(plan: IssueId, outlook: PlanOutlook, step: NextStep, audience
         offers_merge=is_on and is_merge_next,
         step="" if is_merge_next else _render_own_step(step, audience),
     )
-    yield from evidence.render_sections()
+    yield from render_sections(review, audience)
     merge = MergeAccepted(pulls, prediction.left_out, observed)
     listed = render_merge_list(
         MERGE_TEXTS[audience.language].foreseen(without_ci=False), merge, audience, review_of=plan
