@@ -197,7 +197,7 @@ def _has_verdicts_to_show(item: IssueId, audience: Audience) -> bool:
     return any(
         pull == item
         or any(test.proof for test in list_finished_tests(pull, state))
-        or any(audience.can_see_item(issue) for issue, _ in (pull, state))
+        or any(audience.can_see_item(issue) for issue, _ in list_commits_pushed_to_pull(pull, state))
         for pull in find_open_pulls(item, audience)
     )
 
