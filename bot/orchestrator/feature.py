@@ -75,11 +75,11 @@ class Feature(Record):
     undo_handlers: tuple[UndoHandler, ...] = ()
     """How `/ecos undo` finds and reverts what the feature did at an item."""
     write_kinds: tuple[WriteKind[Any], ...] = ()
-    """How the feature writes on GitHub: a ``WriteKind`` for each of its actions and maintained aspects."""
+    """How the feature writes on GitHub: for each maintained aspect, and each action without ``define_write``."""
     maintained_aspects: tuple[MaintainedAspect, ...] = ()
     """The aspects of items, such as a label or a comment, that the feature keeps up to date."""
     receipt_handlers: tuple[ReceiptHandler[Any], ...] = ()
-    """The handlers that apply further effects of finished actions to the state."""
+    """The handlers that apply further effects of the core's finished actions, such as replies, to the state."""
     rules: tuple[Rule, ...] = ()
     """The feature's rules for inbounds other than commands."""
     decision_inputs: tuple[DecisionNeeds, ...] = ()

@@ -7,10 +7,10 @@ performed. A newer one replaces an older one that still waits.
 from collections.abc import Iterator
 from enum import StrEnum
 from hashlib import sha256
-from typing import TYPE_CHECKING, NewType
+from typing import TYPE_CHECKING, Any, NewType
 
 from bot.basics.record import Record
-from bot.basics.vocabulary import CommentId, Instant, IssueId, RepoId, TextId
+from bot.basics.vocabulary import CommentId, Index, Instant, IssueId, RepoId, TextId
 from bot.record.kind import kind
 from bot.record.message import Message
 
@@ -36,7 +36,8 @@ BLOCKED_LABEL = Aspect("blocked-label")
 class Action(Record):
     """The base class of everything that ecos does on GitHub, at the issue or pull request ``item``.
 
-    Each subclass, and each aspect, has a ``WriteKind`` that says how it is performed.
+    A ``WriteKind`` says how it is performed. A subclass returns that from its class method ``define_write``. That of an
+    aspect, or of a class that is declared below the code of its write, is a row of ``WRITE_KINDS``.
     """
 
     if TYPE_CHECKING:  # else the property would hide the field of each subclass
@@ -53,6 +54,12 @@ class Action(Record):
     def required_repositories(self) -> tuple[RepoId, ...]:
         """The repositories that the action needs."""
         return tuple(item.repo for item in (self.item, *self.affected_threads))
+
+    def fold_done(self, branch: Any, pending: Any, done: Any, index: Index, now: Instant) -> None:
+        """Update ``branch``, a ``State``, when this action is done. It gets its ``PendingAction`` and its ``Done``."""
+
+    def fold_refusal(self, branch: Any, reason: str, index: Index) -> None:
+        """Update ``branch``, a ``State``, when GitHub has permanently refused this action."""
 
 
 class Actions:

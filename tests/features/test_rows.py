@@ -11,7 +11,7 @@ from bot.commands.command import Command
 from bot.features.feature_list import FEATURES, PACKAGES_WITH_KINDS, find_modules_with_kinds
 from bot.features.plans.drafts.purposes import PURPOSES
 from bot.orchestrator import feature as declaration
-from bot.orchestrator.act.write_table import WRITE_KINDS
+from bot.orchestrator.act.write_table import list_write_kinds
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
@@ -68,7 +68,7 @@ def test_every_kind_is_declared_where_a_starting_program_finds_it():
 
 def test_each_action_and_each_refreshed_aspect_has_exactly_one_write_kind() -> None:
     actions = {(noun, None) for noun in list_record_subclasses(Action) if noun is not RefreshItemAspect}
-    rows = Counter((row.action, row.aspect) for row in WRITE_KINDS.rows)
+    rows = Counter((row.action, row.aspect) for row in list_write_kinds())
 
     assert rows == Counter(actions | {(RefreshItemAspect, aspect) for aspect in get_maintained_aspects()})
 

@@ -29,6 +29,7 @@ from bot.record.action import (
     get_action_kind,
 )
 from bot.record.comment import describe_comment
+from bot.record.kind import ALL_KINDS, CLASS_BY_KIND
 from bot.record.log_text import LogFormatter
 from bot.state.maintained_aspects import find_maintained_comment
 
@@ -140,10 +141,17 @@ WRITE_KINDS = Registry[WriteKind[Any]](
 )
 
 
+def list_write_kinds() -> list[WriteKind[Any]]:
+    """Return the rows of ``WRITE_KINDS``, and then what the classes of actions define themselves."""
+    record_types = (CLASS_BY_KIND[kind] for kind in sorted(ALL_KINDS.rows))
+    defined = (record_type.define_write() for record_type in record_types if hasattr(record_type, "define_write"))
+    return [*WRITE_KINDS.rows, *defined]
+
+
 @cache_until_registries_change
 def index_write_kinds() -> dict[ActionKind, WriteKind[Any]]:
-    """Return all registered write kinds, keyed by the class and the aspect of their action."""
-    return {(write_kind.action, write_kind.aspect): write_kind for write_kind in WRITE_KINDS.rows}
+    """Return all write kinds, keyed by the class and the aspect of their action."""
+    return {(write_kind.action, write_kind.aspect): write_kind for write_kind in list_write_kinds()}
 
 
 def get_write_kind(action: Action) -> WriteKind[Any]:

@@ -115,6 +115,7 @@ def finish_action(branch: State, done: Done, index: Index, now: Instant) -> None
         _record_refresh_result(branch, pending, done, index, now)
     else:
         _track_posted_reply(branch, pending, done, index)
+    pending.action.fold_done(branch, pending, done, index, now)
     for handler in get_receipt_handlers(pending.action):
         handler.done(branch, pending, done, index, now)
     if done.settle_at is None:
@@ -163,8 +164,7 @@ def record_failure(branch: State, failed: Failed, index: Index, now: Instant) ->
     if failed.retry_at is None:
         if failed.refused is not None:
             refusals.record_refusal(branch, pending.action, failed.refused)
-            for handler in get_receipt_handlers(pending.action):
-                handler.refused(branch, pending.action, failed.reason, index)
+            pending.action.fold_refusal(branch, failed.reason, index)
         keep_undone_answer(branch, failed.action, index)
         _remove_pending(branch, failed.action)
         return

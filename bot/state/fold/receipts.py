@@ -1,5 +1,6 @@
-"""Registers the effects that a finished action has on the state, apart from those on the outbox.
+"""Registers the effects that the core's finished actions have on the tables of features.
 
+A feature's own action has the method ``fold_done`` instead.
 For the effects of refreshes, see ``bot/state/maintained_aspects.py``.
 """
 
@@ -15,19 +16,12 @@ from bot.state.model import State
 from bot.state.pending import PendingAction
 
 
-def _do_nothing(branch: State, *ignored: object) -> None:
-    """Leave the state unchanged. This is the default for the callbacks of a ``ReceiptHandler``."""
-
-
 class ReceiptHandler[ActionT: Action](Record):
-    """The callbacks that update the state when an action of one class ends."""
+    """The callback that updates a feature's state when one of the core's actions, such as a reply, is done."""
 
     action: type[ActionT]
     """The class of the actions that this handler is for."""
-    done: Callable[[State, PendingAction, Done, Index, Instant], None] = _do_nothing
-    """Called when the action is done."""
-    refused: Callable[[State, ActionT, str, Index], None] = _do_nothing
-    """Called with the reason when GitHub has permanently refused the action."""
+    done: Callable[[State, PendingAction, Done, Index, Instant], None]
 
 
 RECEIPT_HANDLERS = Registry[ReceiptHandler[Any]]()

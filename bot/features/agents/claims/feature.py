@@ -16,7 +16,7 @@ from bot.features.agents.claims.commands import COMMAND_HANDLERS, COMMAND_SPECS
 from bot.features.agents.claims.discoveries import filing, placing, rediscovery
 from bot.features.agents.claims.events import EVENTS
 from bot.features.agents.claims.facts import EXPIRED_CLAIMS, NOTES
-from bot.features.agents.claims.holds import answers, calls, confirmation, ending, recognition
+from bot.features.agents.claims.holds import answers, calls, ending, recognition
 from bot.features.agents.claims.holds import events as hold_events
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.agents import AGENTS, CONSENTS, PROFILES
@@ -42,15 +42,9 @@ CLAIMING = Feature(
         offers.OFFERS,
         offers.APPLIED_ASSIGNMENTS,
     ),
-    write_kinds=(
-        *writes.WRITE_KINDS,
-        filing.WRITE_KIND,
-        ending.WRITE_KIND,
-        confirmation.WRITE_KIND,
-        confirmation.PULL_WRITE_KIND,
-    ),
+    write_kinds=writes.WRITE_KINDS,
     maintained_aspects=(writes.KEPT_LABEL,),
-    receipt_handlers=(filing.RECEIPT, hold_facts.RECEIPT),
+    receipt_handlers=(hold_facts.RECEIPT,),
     rules=(
         instances.move_claim_to_calling_instance,
         paths.record_reported_paths,

@@ -53,6 +53,20 @@ class Assign(DesiredStateAction):
     def updated_property_key(self) -> str:
         return f"assignee {self.login}"
 
+    @classmethod
+    def define_write(cls) -> WriteKind[Assign]:
+        return WriteKind(
+            action=cls,
+            target=make_item_target("assignees"),
+            priority=WritePriority.KEPT,
+            late_write_harm=LateWriteHarm.STALE,
+            perform=write_assignee,
+            settle=settle_assignee,
+            describe=lambda action, log: f"update whether {action.login} has {log.format_item(action.item)}",
+            render=_attach_assignment_call,
+            skip_if_unneeded=lambda task, _: skip_if_no_call(task),
+        )
+
 
 @kind("close")
 class Close(Action):
@@ -61,6 +75,13 @@ class Close(Action):
     item: IssueId
     at: Instant
     """The time at which the holder said so."""
+
+    @classmethod
+    def define_write(cls) -> WriteKind[Close]:
+        return replace(
+            define_state_write(cls, _is_still_done, lambda action, log: f"close {log.format_item(action.item)}"),
+            earliest_time=_find_earliest_close_time,
+        )
 
 
 def list_claim_actions(inbound: Inbound, situation: Situation, changes: DecisionChanges) -> Iterator[Action]:
@@ -170,20 +191,5 @@ WRITE_KINDS = (
         settle=settle_label,
         describe=lambda action, log: f"update the label {CLAIMED_LABEL_NAME} of {log.format_item(action.item)}",
         render=_attach_claim_label,
-    ),
-    WriteKind(
-        action=Assign,
-        target=make_item_target("assignees"),
-        priority=WritePriority.KEPT,
-        late_write_harm=LateWriteHarm.STALE,
-        perform=write_assignee,
-        settle=settle_assignee,
-        describe=lambda action, log: f"update whether {action.login} has {log.format_item(action.item)}",
-        render=_attach_assignment_call,
-        skip_if_unneeded=lambda task, _: skip_if_no_call(task),
-    ),
-    replace(
-        define_state_write(Close, _is_still_done, lambda action, log: f"close {log.format_item(action.item)}"),
-        earliest_time=_find_earliest_close_time,
     ),
 )

@@ -1,6 +1,6 @@
 """Declares what orders add to the core."""
 
-from bot.features.agents.orders import commands, opening, rules
+from bot.features.agents.orders import commands, rules
 from bot.features.agents.orders.workers import RoundFiler, RoundStarter
 from bot.features.agents.proposals.kept_repositories import list_repositories_of_orders
 from bot.orchestrator.feature import Extension, Feature
@@ -11,8 +11,6 @@ ORDERING = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
     tables=(ORDERS,),
-    write_kinds=(opening.WRITE,),
-    receipt_handlers=(opening.RECEIPT,),
     rules=(rules.decide_tried_round, rules.decide_opened_round),
     decision_inputs=(rules.NEEDS,),
     workers=(RoundStarter, RoundFiler),

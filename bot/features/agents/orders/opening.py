@@ -17,7 +17,6 @@ from bot.record.kind import kind
 from bot.record.payload import Done
 from bot.state.feature_tables.orders import ORDERS, Order
 from bot.state.feature_tables.plans import TRACKED_MASTERS
-from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
 from bot.state.pending import PendingAction
 
@@ -28,6 +27,33 @@ class OpenRound(Action):
 
     item: IssueId
     draft: DraftId
+
+    @classmethod
+    def define_write(cls) -> WriteKind[OpenRound]:
+        return WriteKind(
+            action=cls,
+            target=make_item_target("round"),
+            priority=WritePriority.ONCE,
+            late_write_harm=LateWriteHarm.TWIN,
+            perform=file_issue,
+            settle=close_duplicate_issues,
+            describe=lambda action, log: (
+                f"open the master issue of a round in {log.format_repository(action.item.repo)}"
+            ),
+            render=_attach_title_and_body,
+        )
+
+    def fold_done(self, branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
+        """Make the new issue a master issue, and that of its round. Any later, it would look like an agent's issue."""
+        if (filed := done.details.get(IssueFiled)) is None:
+            return
+        master = IssueId(self.item.repo, filed.number)
+        TRACKED_MASTERS.put(branch, master, True, index)
+        if (found := _find_order(self, branch)) is not None:
+            plan, order = found
+            assert order.new_round is not None
+            new_round = replace(order.new_round, master=master)
+            ORDERS.put(branch, plan, replace(order, new_round=new_round), index)
 
 
 def _find_order(action: OpenRound, state: State) -> tuple[IssueId, Order] | None:
@@ -50,31 +76,3 @@ def _attach_title_and_body(task: WriteTask, action: OpenRound, audience: Audienc
     body = TEXTS[audience.language].master_issue(name=name, login=order.by.login, period=order.period.value)
     title = f"{entries[0].title} ({format_day(order.report.at)})"
     return replace(task, write_input=NewIssue(title), text=append_marker(str(body), build_round_mark(plan, order)))
-
-
-def _record_master_issue(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
-    """Make the new issue a master issue, and that of its round. Any later, it would look like an agent's issue."""
-    action = pending.action
-    assert isinstance(action, OpenRound)
-    if (filed := done.details.get(IssueFiled)) is None:
-        return
-    master = IssueId(action.item.repo, filed.number)
-    TRACKED_MASTERS.put(branch, master, True, index)
-    if (found := _find_order(action, branch)) is not None:
-        plan, order = found
-        assert order.new_round is not None
-        new_round = replace(order.new_round, master=master)
-        ORDERS.put(branch, plan, replace(order, new_round=new_round), index)
-
-
-RECEIPT = ReceiptHandler(OpenRound, _record_master_issue)
-WRITE = WriteKind(
-    action=OpenRound,
-    target=make_item_target("round"),
-    priority=WritePriority.ONCE,
-    late_write_harm=LateWriteHarm.TWIN,
-    perform=file_issue,
-    settle=close_duplicate_issues,
-    describe=lambda action, log: f"open the master issue of a round in {log.format_repository(action.item.repo)}",
-    render=_attach_title_and_body,
-)

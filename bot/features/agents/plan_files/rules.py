@@ -28,7 +28,6 @@ from bot.record.payload import Done
 from bot.state.feature_tables.approvals import APPROVALS, EDITS, AgentWorkApproval
 from bot.state.feature_tables.plans import TRACKED_MASTERS
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, RunRequest
-from bot.state.fold.receipts import ReceiptHandler
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.state.pending import PendingAction
@@ -67,6 +66,36 @@ class FilePlan(Action):
     body: TextId
     run_by: Actor | None = None
     """The operator who has typed the text for an agent. The issue is then an ordinary one."""
+
+    @classmethod
+    def define_write(cls) -> WriteKind[FilePlan]:
+        return WriteKind(
+            action=cls,
+            target=make_item_target("plan-file"),
+            priority=WritePriority.ONCE,
+            late_write_harm=LateWriteHarm.TWIN,
+            perform=_open_issue,
+            settle=close_duplicate_issues,
+            describe=lambda action, log: (
+                f"open the {'issue' if action.run_by else 'plan'} {log.quote_text(action.title)} "
+                f"in {log.format_repository(action.item.repo)}"
+            ),
+            render=_attach_title_and_body,
+        )
+
+    def fold_done(self, branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
+        """Make the new issue a master issue, or give it to agents. Any later, it would look like an
+        agent's own issue.
+        """
+        if (filed := done.details.get(IssueFiled)) is None:
+            return
+        item = IssueId(self.item.repo, filed.number)
+        if self.run_by is None:
+            TRACKED_MASTERS.put(branch, item, True, index)
+            return
+        RUN_REQUESTS.put(branch, item, RunRequest(self.run_by, at=now), index)
+        if item not in EDITS.of(branch):
+            APPROVALS.put(branch, item, AgentWorkApproval(self.run_by, now), index)
 
 
 def decide_master_issue_write(inbound: Inbound, situation: Situation) -> Decision:
@@ -122,33 +151,4 @@ async def _open_issue(task: WriteTask) -> WriteResult:
     return WritePerformed(search_result.status, already=True, details=Details(IssueFiled(issue.number)), opened=issue)
 
 
-def _record_new_issue(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
-    """Make the new issue a master issue, or give it to agents. Any later, it would look like an agent's own issue."""
-    action = pending.action
-    assert isinstance(action, FilePlan)
-    if (filed := done.details.get(IssueFiled)) is None:
-        return
-    item = IssueId(action.item.repo, filed.number)
-    if action.run_by is None:
-        TRACKED_MASTERS.put(branch, item, True, index)
-        return
-    RUN_REQUESTS.put(branch, item, RunRequest(action.run_by, at=now), index)
-    if item not in EDITS.of(branch):
-        APPROVALS.put(branch, item, AgentWorkApproval(action.run_by, now), index)
-
-
-RECEIPT = ReceiptHandler(FilePlan, _record_new_issue)
 NEEDS = DecisionNeeds(_list_state_keys)
-WRITE = WriteKind(
-    action=FilePlan,
-    target=make_item_target("plan-file"),
-    priority=WritePriority.ONCE,
-    late_write_harm=LateWriteHarm.TWIN,
-    perform=_open_issue,
-    settle=close_duplicate_issues,
-    describe=lambda action, log: (
-        f"open the {'issue' if action.run_by else 'plan'} {log.quote_text(action.title)} "
-        f"in {log.format_repository(action.item.repo)}"
-    ),
-    render=_attach_title_and_body,
-)

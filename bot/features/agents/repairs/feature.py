@@ -6,7 +6,6 @@ Their rule runs after the rule that records branches, since it reads the branche
 from bot.features.agents.repairs import (
     commands,
     edits,
-    remark_comments,
     remarks,
     tracking,
     watcher,
@@ -19,7 +18,6 @@ REPAIRING = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
     tables=(REPAIRS, MERGED_PULL_MAKERS),
-    write_kinds=(remark_comments.WRITE_KIND,),
     rules=(tracking.track_repairs, watcher.decide_recount, remarks.decide_remarks, edits.follow_edit),
     workers=(watcher.RepairWatcher,),
     decision_inputs=(tracking.NEEDS, commands.NEEDS, remarks.NEEDS, edits.NEEDS),

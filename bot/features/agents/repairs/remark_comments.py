@@ -32,6 +32,20 @@ class PostRemark(Action):
     is_reply: bool = False
     """Whether these are the words with which the agent ``login`` answers the remark at ``place``."""
 
+    @classmethod
+    def define_write(cls) -> WriteKind[PostRemark]:
+        return WriteKind(
+            action=cls,
+            target=make_item_target("remarks"),
+            priority=WritePriority.ONCE,
+            late_write_harm=LateWriteHarm.TWIN,
+            perform=partial(post_reply, find=find_posted_comments, create=create_comment),
+            settle=partial(settle_reply, find=find_posted_comments),
+            describe=lambda action, log: f"post a remark on {log.format_item(action.item)}",
+            render=_render_task,
+            skip_if_unneeded=_skip_without_text,
+        )
+
 
 def _render_task(task: WriteTask, action: PostRemark, audience: Audience) -> WriteTask:
     """Return ``task`` with its text and its line. It has no text if the remark is erased, or the thread is muted."""
@@ -60,16 +74,3 @@ def _render_task(task: WriteTask, action: PostRemark, audience: Audience) -> Wri
 
 def _skip_without_text(task: WriteTask, state: State) -> WritePerformed | None:
     return None if task.text else WritePerformed(status=0, as_of=task.as_of, already=True)
-
-
-WRITE_KIND = WriteKind(
-    action=PostRemark,
-    target=make_item_target("remarks"),
-    priority=WritePriority.ONCE,
-    late_write_harm=LateWriteHarm.TWIN,
-    perform=partial(post_reply, find=find_posted_comments, create=create_comment),
-    settle=partial(settle_reply, find=find_posted_comments),
-    describe=lambda action, log: f"post a remark on {log.format_item(action.item)}",
-    render=_render_task,
-    skip_if_unneeded=_skip_without_text,
-)

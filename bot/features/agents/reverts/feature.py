@@ -1,6 +1,6 @@
 """Declares the feature that takes merged work back."""
 
-from bot.features.agents.reverts import commands, facts, opening, rules
+from bot.features.agents.reverts import commands, facts, rules
 from bot.features.agents.reverts.watcher import RevertWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.reverts import REVERT_ISSUES
@@ -9,8 +9,6 @@ REVERTING = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
     tables=(facts.REVERT_PLANS, REVERT_ISSUES),
-    write_kinds=(opening.WRITE,),
-    receipt_handlers=(opening.RECEIPT,),
     rules=(rules.decide_reverts,),
     decision_inputs=(commands.NEEDS, rules.NEEDS),
     workers=(RevertWatcher,),

@@ -14,7 +14,6 @@ from bot.record.action import Action
 from bot.record.kind import kind
 from bot.record.payload import Done
 from bot.state.feature_tables.plans import TRACKED_MASTERS
-from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
 from bot.state.pending import PendingAction
 from bot.text.disarm import disarm_words
@@ -32,6 +31,31 @@ class OpenRevert(Action):
 
     item: IssueId
     draft: DraftId
+
+    @classmethod
+    def define_write(cls) -> WriteKind[OpenRevert]:
+        return WriteKind(
+            action=cls,
+            target=make_item_target("revert"),
+            priority=WritePriority.ONCE,
+            late_write_harm=LateWriteHarm.TWIN,
+            perform=file_issue,
+            settle=close_duplicate_issues,
+            describe=lambda action, log: (
+                f"open the master issue of a revert in {log.format_repository(action.item.repo)}"
+            ),
+            render=_attach_title_and_body,
+        )
+
+    def fold_done(self, branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
+        """Make the new issue a master issue, and that of its revert. Any later, it would look like an agent's issue."""
+        if (filed := done.details.get(IssueFiled)) is None:
+            return
+        master = IssueId(self.item.repo, filed.number)
+        TRACKED_MASTERS.put(branch, master, True, index)
+        if found := _find_revert(self, branch):
+            item, revert = found
+            REVERT_PLANS.put(branch, item, replace(revert, master=master), index)
 
 
 def _find_revert(action: OpenRevert, state: State) -> tuple[IssueId, RevertPlan] | None:
@@ -56,29 +80,3 @@ def _attach_title_and_body(task: WriteTask, action: OpenRevert, audience: Audien
     # The name is written as code. A link would make the reverted work a part of this plan.
     body = say.master_body(name=name, login=revert.by.login, restores=restores)
     return replace(task, write_input=NewIssue(str(title)), text=str(body).strip())
-
-
-def _record_master_issue(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
-    """Make the new issue a master issue, and that of its revert. Any later, it would look like an agent's issue."""
-    action = pending.action
-    assert isinstance(action, OpenRevert)
-    if (filed := done.details.get(IssueFiled)) is None:
-        return
-    master = IssueId(action.item.repo, filed.number)
-    TRACKED_MASTERS.put(branch, master, True, index)
-    if found := _find_revert(action, branch):
-        item, revert = found
-        REVERT_PLANS.put(branch, item, replace(revert, master=master), index)
-
-
-RECEIPT = ReceiptHandler(OpenRevert, _record_master_issue)
-WRITE = WriteKind(
-    action=OpenRevert,
-    target=make_item_target("revert"),
-    priority=WritePriority.ONCE,
-    late_write_harm=LateWriteHarm.TWIN,
-    perform=file_issue,
-    settle=close_duplicate_issues,
-    describe=lambda action, log: f"open the master issue of a revert in {log.format_repository(action.item.repo)}",
-    render=_attach_title_and_body,
-)

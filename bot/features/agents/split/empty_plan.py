@@ -36,6 +36,19 @@ class CloseEmptyPlan(Action):
 
     item: IssueId
 
+    @classmethod
+    def define_write(cls) -> WriteKind[CloseEmptyPlan]:
+        return WriteKind(
+            action=cls,
+            target=make_item_target("replies"),  # after the reasons
+            priority=WritePriority.ONCE,
+            late_write_harm=LateWriteHarm.NONE,
+            perform=send_prepared_call,
+            describe=lambda action, log: f"close {log.format_item(action.item)}, in which no work was found",
+            render=_prepare_closing,
+            skip_if_unneeded=lambda task, state: skip_if_no_call(task),
+        )
+
 
 def should_close_plan(report: CrewReported, verified: VerifiedProposal | None, audience: Audience) -> bool:
     """Return whether the split found no work in a master issue that has no other use.
@@ -77,15 +90,3 @@ def _prepare_closing(task: WriteTask, action: CloseEmptyPlan, audience: Audience
         return task
     call = Call(task.installation, "PATCH", build_thread_path(task), body=CLOSE_AS_NOT_PLANNED)
     return replace(task, write_input=call)
-
-
-WRITE = WriteKind(
-    action=CloseEmptyPlan,
-    target=make_item_target("replies"),  # after the reasons
-    priority=WritePriority.ONCE,
-    late_write_harm=LateWriteHarm.NONE,
-    perform=send_prepared_call,
-    describe=lambda action, log: f"close {log.format_item(action.item)}, in which no work was found",
-    render=_prepare_closing,
-    skip_if_unneeded=lambda task, state: skip_if_no_call(task),
-)

@@ -9,11 +9,9 @@ from bot.features.agents.split import (
     empty_plan,
     handler,
     line_tracking,
-    plan_title,
     recognition,
     rules,
     runner,
-    writes,
 )
 from bot.features.agents.split.copying import complete_outline, complete_passages
 from bot.features.agents.split.lost_proposals import rules as lost_proposals
@@ -50,8 +48,6 @@ SPLITTING = Feature(
     ),
     item_explainers=(texts.explain_splits,),
     undo_handlers=(rules.REVERSAL,),
-    write_kinds=(*writes.WRITES, empty_plan.WRITE, plan_title.WRITE),
-    receipt_handlers=writes.RECEIPTS,
     rules=(
         rules.decide_split_advanced,
         empty_plan.decide_closing,

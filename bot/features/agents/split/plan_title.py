@@ -31,6 +31,19 @@ class RenamePlan(Action):
     proposal: TextId
     over: TextId
 
+    @classmethod
+    def define_write(cls) -> WriteKind[RenamePlan]:
+        return WriteKind(
+            action=cls,
+            target=make_item_target("title"),
+            priority=WritePriority.ONCE,
+            late_write_harm=LateWriteHarm.NONE,
+            perform=_rename_plan,
+            describe=lambda action, log: f"give {log.format_item(action.item)} the title of its proposal",
+            render=_attach_titles,
+            skip_if_unneeded=lambda task, state: skip_if_no_call(task),
+        )
+
 
 @dataclass(frozen=True, slots=True)
 class TitleChange:
@@ -79,15 +92,3 @@ async def _rename_plan(task: WriteTask) -> WriteResult:
         return WritePerformed(current.status, as_of=task.as_of, already=True)
     call = Call(task.installation, "PATCH", build_thread_path(task), body={"title": change.new})
     return await send_prepared_call(replace(task, write_input=call))
-
-
-WRITE = WriteKind(
-    action=RenamePlan,
-    target=make_item_target("title"),
-    priority=WritePriority.ONCE,
-    late_write_harm=LateWriteHarm.NONE,
-    perform=_rename_plan,
-    describe=lambda action, log: f"give {log.format_item(action.item)} the title of its proposal",
-    render=_attach_titles,
-    skip_if_unneeded=lambda task, state: skip_if_no_call(task),
-)

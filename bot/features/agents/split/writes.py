@@ -52,7 +52,6 @@ from bot.state.feature_tables.claims import EXPIRED_CLAIM_COUNTS
 from bot.state.feature_tables.holds import HOLD_TABLES
 from bot.state.feature_tables.plans import FILED_LINES
 from bot.state.feature_tables.taken import find_taken_reason
-from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
 from bot.state.pending import PendingAction
 from bot.state.repo_settings import get_blocked_label
@@ -83,6 +82,31 @@ class FilePart(Action):
     def required_repositories(self) -> tuple[RepoId, ...]:
         return self.item.repo, self.repo
 
+    @classmethod
+    def define_write(cls) -> WriteKind[FilePart]:
+        return WriteKind(
+            action=cls,
+            target=make_item_target("split"),
+            priority=WritePriority.ONCE,
+            late_write_harm=LateWriteHarm.TWIN,
+            perform=_file_or_leave_out,
+            settle=close_duplicate_issues,
+            describe=lambda action, log: (
+                f"file {action.key} of draft {action.draft} in {log.format_repository(action.repo)}"
+            ),
+            render=_prepare_filing,
+        )
+
+    def fold_done(self, branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
+        """Store in the split that this issue was created."""
+        filed = done.details.get(IssueFiled)
+        if filed is None or _find_split(self, branch) is None:
+            return
+        new_item = IssueId(self.repo, filed.number)
+        update_split_part(branch, self.item, self.key, lambda part: replace(part, item=new_item), index)
+        if done.details.get(PartWasThere) is not None:
+            SPLIT_ISSUES.put(branch, new_item, False, index)
+
 
 @kind("close-part")
 class ClosePart(Action):
@@ -97,6 +121,24 @@ class ClosePart(Action):
     @property
     def required_repositories(self) -> tuple[RepoId, ...]:
         return self.item.repo, self.repo or self.item.repo
+
+    @classmethod
+    def define_write(cls) -> WriteKind[ClosePart]:
+        return WriteKind(
+            action=cls,
+            target=make_item_target("split"),
+            priority=WritePriority.ONCE,
+            late_write_harm=LateWriteHarm.NONE,
+            perform=_close_unless_touched,
+            describe=lambda action, log: f"close {action.key} of draft {action.draft}, unless somebody has touched it",
+            render=_prepare_closing,
+            skip_if_unneeded=lambda task, state: skip_if_no_call(task),
+        )
+
+    def fold_done(self, branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
+        """Store in the split that this issue was closed."""
+        if done.details.get(PartClosed) is not None and _find_split(self, branch) is not None:
+            update_split_part(branch, self.item, self.key, lambda part: replace(part, closed=True), index)
 
 
 @kind("part-was-there")
@@ -377,46 +419,3 @@ def _parse_activity_comments(body: Any) -> list[Comment]:
         for issue_comment in comments
         if not to_actor(issue_comment.user).bot or is_kept_comment_marker(find_marker(issue_comment.body or ""), "run")
     ]
-
-
-def _record_write_result(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
-    """Store in the split that one of its issues was created or closed."""
-    action = pending.action
-    filed = done.details.get(IssueFiled)
-    assert isinstance(action, FilePart | ClosePart)
-    if _find_split(action, branch) is None:
-        return
-    if filed is not None and isinstance(action, FilePart):
-        new_item = IssueId(action.repo, filed.number)
-        update_split_part(branch, action.item, action.key, lambda part: replace(part, item=new_item), index)
-        if done.details.get(PartWasThere) is not None:
-            SPLIT_ISSUES.put(branch, new_item, False, index)
-    elif done.details.get(PartClosed) is not None:
-        update_split_part(branch, action.item, action.key, lambda part: replace(part, closed=True), index)
-
-
-RECEIPTS = (ReceiptHandler(FilePart, _record_write_result), ReceiptHandler(ClosePart, _record_write_result))
-WRITES = (
-    WriteKind(
-        action=FilePart,
-        target=make_item_target("split"),
-        priority=WritePriority.ONCE,
-        late_write_harm=LateWriteHarm.TWIN,
-        perform=_file_or_leave_out,
-        settle=close_duplicate_issues,
-        describe=lambda action, log: (
-            f"file {action.key} of draft {action.draft} in {log.format_repository(action.repo)}"
-        ),
-        render=_prepare_filing,
-    ),
-    WriteKind(
-        action=ClosePart,
-        target=make_item_target("split"),
-        priority=WritePriority.ONCE,
-        late_write_harm=LateWriteHarm.NONE,
-        perform=_close_unless_touched,
-        describe=lambda action, log: f"close {action.key} of draft {action.draft}, unless somebody has touched it",
-        render=_prepare_closing,
-        skip_if_unneeded=lambda task, state: skip_if_no_call(task),
-    ),
-)

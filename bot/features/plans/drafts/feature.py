@@ -11,7 +11,6 @@ from bot.features.plans.drafts.handlers import COMMAND_HANDLERS
 from bot.features.plans.drafts.judging import rules as judging_rules
 from bot.features.plans.drafts.judging.worker import SuggestionJudge
 from bot.features.plans.drafts.needs import NEEDS
-from bot.features.plans.drafts.proposal_closing import CLOSE_PROPOSAL_WRITE
 from bot.features.plans.drafts.purposes import PURPOSES, SECTION_DEFINITIONS
 from bot.features.plans.drafts.rule import decide_draft_inbound
 from bot.features.plans.drafts.section_undo import REVERSALS
@@ -39,8 +38,8 @@ DRAFTS = Feature(
         JUDGING_TIMES,
         *SECTION_TABLES.values(),
     ),
-    receipt_handlers=(*RECEIPTS, proposal_editing.RECEIPT, proposal_notes.RECEIPT),
-    write_kinds=(*WRITES, CLOSE_PROPOSAL_WRITE, proposal_editing.WRITE, proposal_notes.WRITE),
+    receipt_handlers=RECEIPTS,
+    write_kinds=WRITES,
     maintained_aspects=MAINTAINED_ASPECTS,
     item_explainers=(explain_drafts,),
     undo_handlers=REVERSALS,

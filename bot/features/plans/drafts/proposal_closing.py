@@ -36,6 +36,22 @@ class CloseProposal(Action, omit_defaults=True):  # so that the state of an olde
     successor: DraftId | None = None
     """The draft that has replaced this one."""
 
+    @classmethod
+    def define_write(cls) -> WriteKind[CloseProposal]:
+        return WriteKind(
+            action=cls,
+            target=make_item_target("replies"),  # after the proposal itself
+            priority=WritePriority.ANSWER,
+            late_write_harm=LateWriteHarm.NONE,
+            perform=close_proposal,
+            settle=settle_proposal,
+            describe=lambda action, log: (
+                f"mark the proposal of draft {action.draft} in {log.format_item(action.item)} as closed"
+            ),
+            render=lambda task, action, audience: replace(task, text=_render_closing_text(action, audience)),
+            render_preview=_render_closing_text,
+        )
+
 
 @kind("proposal-closed")
 class ProposalClosed(WriteOutcomeDetail):
@@ -126,18 +142,3 @@ def _render_closing_text(action: CloseProposal, audience: Audience) -> str:
     if action.successor:
         return TEXTS[audience.language].replaced(draft=action.draft, successor=action.successor)
     return TEXTS[audience.language].closed(draft=action.draft, purpose=action.purpose.value, approved=action.approved)
-
-
-CLOSE_PROPOSAL_WRITE = WriteKind(
-    action=CloseProposal,
-    target=make_item_target("replies"),  # after the proposal itself
-    priority=WritePriority.ANSWER,
-    late_write_harm=LateWriteHarm.NONE,
-    perform=close_proposal,
-    settle=settle_proposal,
-    describe=lambda action, log: (
-        f"mark the proposal of draft {action.draft} in {log.format_item(action.item)} as closed"
-    ),
-    render=lambda task, action, audience: replace(task, text=_render_closing_text(action, audience)),
-    render_preview=_render_closing_text,
-)

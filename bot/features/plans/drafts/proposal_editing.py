@@ -37,7 +37,6 @@ from bot.record.log_text import LogFormatter, format_provenance
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.payload import Done
 from bot.state import keys
-from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
 from bot.state.pending import PendingAction
 from bot.text.section import SectionPlacementError
@@ -66,6 +65,39 @@ class EditProposal(Action):
     by: Provenance
     shown: TextId
     text: TextId
+
+    @classmethod
+    def define_write(cls) -> WriteKind[EditProposal]:
+        return WriteKind(
+            action=cls,
+            target=make_item_target("replies"),  # after the proposal itself, and before its closing
+            priority=WritePriority.ANSWER,
+            late_write_harm=LateWriteHarm.NONE,
+            perform=_write_edit,
+            describe=lambda action, log: (
+                f"write the edit of {format_provenance(action.by)} into the proposal of draft {action.draft} "
+                f"in {log.format_item(action.item)}"
+            ),
+            render=_prepare_edit,
+        )
+
+    def fold_done(self, branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
+        """Make the text that was written the draft's, unless a later edit on GitHub was recorded first."""
+        draft = OPEN_DRAFTS.of(branch).get(self.draft)
+        edited = done.details.get(ProposalEdited)
+        if edited is None or draft is None or draft.body != self.shown:
+            return
+        recorded = DraftTextRecorded(
+            self.draft,
+            DraftAuthorKind.PERSON,
+            self.text,
+            draft.cites,
+            # The operator has another id on GitHub, and would have to wait there because of their own edit.
+            by=None if self.by.by == OPERATOR else self.by,
+            # The editor's approval may be dated by either clock.
+            at=min(edited.at, now),
+        )
+        recorded.fold(branch, index, now)
 
 
 @kind("proposal-edited")
@@ -157,38 +189,4 @@ def _parse_comment(body: object) -> Comment:
     return parse_shape(body, Comment, "a comment")
 
 
-def _record_written_edit(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
-    """Make the text that was written the draft's, unless a later edit on GitHub was recorded first."""
-    action = pending.action
-    assert isinstance(action, EditProposal), "no other receipt is handled here"
-    draft = OPEN_DRAFTS.of(branch).get(action.draft)
-    edited = done.details.get(ProposalEdited)
-    if edited is None or draft is None or draft.body != action.shown:
-        return
-    recorded = DraftTextRecorded(
-        action.draft,
-        DraftAuthorKind.PERSON,
-        action.text,
-        draft.cites,
-        # The operator has another id on GitHub, and would have to wait there because of their own edit.
-        by=None if action.by.by == OPERATOR else action.by,
-        # The editor's approval may be dated by either clock.
-        at=min(edited.at, now),
-    )
-    recorded.fold(branch, index, now)
-
-
 NEEDS = DecisionNeeds(_list_state_keys, _list_editors)
-RECEIPT = ReceiptHandler(EditProposal, _record_written_edit)
-WRITE = WriteKind(
-    action=EditProposal,
-    target=make_item_target("replies"),  # after the proposal itself, and before its closing
-    priority=WritePriority.ANSWER,
-    late_write_harm=LateWriteHarm.NONE,
-    perform=_write_edit,
-    describe=lambda action, log: (
-        f"write the edit of {format_provenance(action.by)} into the proposal of draft {action.draft} "
-        f"in {log.format_item(action.item)}"
-    ),
-    render=_prepare_edit,
-)

@@ -29,7 +29,6 @@ from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import kind
 from bot.record.log_text import LogFormatter
 from bot.record.payload import Done
-from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
 from bot.state.pending import PendingAction, PostedReply
 from bot.state.visibility import may_show_code
@@ -66,6 +65,31 @@ class WriteProposalNote(Action):
 
     item: IssueId
     note: ProposalNote
+
+    @classmethod
+    def define_write(cls) -> WriteKind[WriteProposalNote]:
+        return WriteKind(
+            action=cls,
+            target=make_item_target("replies"),  # in turn with the other edits of the proposal
+            priority=WritePriority.ANSWER,
+            late_write_harm=LateWriteHarm.NONE,
+            perform=_write_note,
+            describe=lambda action, log: (
+                f"write a note into the proposal of draft {action.note.draft} in {log.format_item(action.item)}"
+            ),
+            render=_prepare_note,
+        )
+
+    def fold_done(self, branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
+        """Store the times of the write, and have the comment withdrawn if a repository of its note becomes hidden."""
+        written = done.details.get(ProposalNoted)
+        if written is None or done.comment is None:
+            return
+        if (draft := OPEN_DRAFTS.of(branch).get(self.note.draft)) is not None:
+            OPEN_DRAFTS.put(branch, self.note.draft, replace(draft, note=written), index)
+        if pending.names:
+            replies = (*branch.posted_replies.get(self.item, ()), PostedReply(done.comment, pending.names, now))
+            branch.posted_replies = branch.posted_replies.set(self.item, replies)
 
 
 def decide_due_note(inbound: Inbound, situation: Situation) -> Decision:
@@ -160,31 +184,3 @@ def _place_note(body: str, note: str) -> str | None:
 
 def _parse_comment(body: object) -> Comment:
     return parse_shape(body, Comment, "a comment")
-
-
-def _record_written_note(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
-    """Store the times of the write, and have the comment withdrawn if a repository of its note becomes hidden."""
-    action = pending.action
-    assert isinstance(action, WriteProposalNote), "no other receipt is handled here"
-    written = done.details.get(ProposalNoted)
-    if written is None or done.comment is None:
-        return
-    if (draft := OPEN_DRAFTS.of(branch).get(action.note.draft)) is not None:
-        OPEN_DRAFTS.put(branch, action.note.draft, replace(draft, note=written), index)
-    if pending.names:
-        replies = (*branch.posted_replies.get(action.item, ()), PostedReply(done.comment, pending.names, now))
-        branch.posted_replies = branch.posted_replies.set(action.item, replies)
-
-
-RECEIPT = ReceiptHandler(WriteProposalNote, _record_written_note)
-WRITE = WriteKind(
-    action=WriteProposalNote,
-    target=make_item_target("replies"),  # in turn with the other edits of the proposal
-    priority=WritePriority.ANSWER,
-    late_write_harm=LateWriteHarm.NONE,
-    perform=_write_note,
-    describe=lambda action, log: (
-        f"write a note into the proposal of draft {action.note.draft} in {log.format_item(action.item)}"
-    ),
-    render=_prepare_note,
-)

@@ -9,7 +9,6 @@ from bot.record.link import Link, MirrorEnd, Provenance
 from bot.record.log_text import LogFormatter, format_provenance
 from bot.record.payload import Done
 from bot.state import graph
-from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
 from bot.state.native_relations import Native
 from bot.state.pending import PendingAction
@@ -90,6 +89,21 @@ class MirrorLink(DesiredStateAction):
         end = self.link.target
         return f"{self.link.relation.value} {end.repo}/{end.number}"
 
+    def fold_done(self, branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
+        ended = done.details.get(MirrorEnded)
+        if ended is not None:
+            graph.record_mirror_outcome(branch, self.link, ended.end, index, ended.refusal)
+
+    def fold_refusal(self, branch: State, reason: str, index: Index) -> None:
+        """Record that GitHub refused a ``MirrorLink`` action, unless the action was to remove a relation that ecos
+        made.
+
+        A relation that GitHub refuses to make does not exist there, but one that it refuses to remove still does.
+        """
+        record = branch.links.get(self.link)
+        if record is not None and not record.native.is_made_by_ecos:
+            graph.record_mirror_outcome(branch, self.link, MirrorEnd.REFUSED, index, reason)
+
 
 @kind("mirror-ended")
 class MirrorEnded(WriteOutcomeDetail):
@@ -102,22 +116,3 @@ class MirrorEnded(WriteOutcomeDetail):
     def describe(self, log: LogFormatter) -> str:
         quote = f": {quote_as_code(self.refusal, MAX_REASON_LENGTH)}" if self.refusal else ""
         return f"{_RESULT_DESCRIPTIONS[self.end]}{quote}"
-
-
-def _record_mirror_result(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
-    ended = done.details.get(MirrorEnded)
-    if isinstance(pending.action, MirrorLink) and ended is not None:
-        graph.record_mirror_outcome(branch, pending.action.link, ended.end, index, ended.refusal)
-
-
-def _record_mirror_refusal(branch: State, action: MirrorLink, reason: str, index: Index) -> None:
-    """Record that GitHub refused a ``MirrorLink`` action, unless the action was to remove a relation that ecos made.
-
-    A relation that GitHub refuses to make does not exist there, but one that it refuses to remove still does.
-    """
-    record = branch.links.get(action.link)
-    if record is not None and not record.native.is_made_by_ecos:
-        graph.record_mirror_outcome(branch, action.link, MirrorEnd.REFUSED, index, reason)
-
-
-RECEIPTS = (ReceiptHandler(MirrorLink, _record_mirror_result, _record_mirror_refusal),)

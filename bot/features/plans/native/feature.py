@@ -2,7 +2,6 @@
 
 from bot.features.plans.native import upgrade
 from bot.features.plans.native.due_mirrors import list_mirror_actions
-from bot.features.plans.native.facts import RECEIPTS
 from bot.features.plans.native.mirror import WRITES
 from bot.features.plans.native.relation_webhooks import record_relation_change
 from bot.features.plans.native.texts import render_mirror_preview
@@ -13,7 +12,6 @@ NATIVE = Feature(
     undo_handlers=(REVERSAL,),
     adoption_previews=(render_mirror_preview,),
     write_kinds=WRITES,
-    receipt_handlers=RECEIPTS,
     rules=(record_relation_change, upgrade.postpone_mirrors),
     final_rules=(list_mirror_actions,),
 )

@@ -18,7 +18,6 @@ from bot.record.link import Provenance
 from bot.record.log_text import LogFormatter, format_provenance
 from bot.record.message import Message
 from bot.record.payload import Done
-from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
 from bot.state.pending import PendingAction
 from bot.state.tables import FeatureTable
@@ -59,6 +58,17 @@ class EditLines(BodyEdit):
     asked: bool = False
     """Whether somebody asked for the edit by an approval or an undo. That person is told if it is not written."""
     undoes: bool = False
+
+    def fold_done(self, branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
+        """Record that an edit of a plan's lines was written, and that its boxes have been ticked.
+
+        After an uncertain write the boxes count as ticked too, since a person may have unticked one.
+        """
+        lines = _add_ticked_boxes(get_line_edit_state(self.item, branch), self.boxes)
+        if done.text is not None:
+            _store_if_item_exists(branch, self.item, replace(lines, written=self, at=now, unread=True), index)
+        elif pending.uncertain:
+            _store_if_item_exists(branch, self.item, lines, index)
 
 
 @kind("lines-decided")
@@ -242,20 +252,3 @@ def _restamp_open_splits(branch: State, edit: EditLines, index: Index) -> None:
         stands = tuple(new if cited == old else cited for cited in draft.stands)
         cites = tuple(new if cited == old else cited for cited in draft.cites)
         OPEN_DRAFTS.put(branch, draft_id, replace(draft, stands=stands, cites=cites), index)
-
-
-def _record_edit_receipt(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
-    """Record that an edit of a plan's lines was written, and that its boxes have been ticked.
-
-    After an uncertain write the boxes count as ticked too, since a person may have unticked one.
-    """
-    edit = pending.action
-    assert isinstance(edit, EditLines), "the receipt of no other action"
-    lines = _add_ticked_boxes(get_line_edit_state(edit.item, branch), edit.boxes)
-    if done.text is not None:
-        _store_if_item_exists(branch, edit.item, replace(lines, written=edit, at=now, unread=True), index)
-    elif pending.uncertain:
-        _store_if_item_exists(branch, edit.item, lines, index)
-
-
-RECEIPT = ReceiptHandler(EditLines, _record_edit_receipt)

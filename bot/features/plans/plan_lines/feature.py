@@ -16,7 +16,6 @@ _PURPOSE = PurposeDefinition(
 
 PLAN_LINES = Feature(
     tables=(facts.LINE_EDIT_STATES,),
-    receipt_handlers=(facts.RECEIPT,),
     item_explainers=(texts.explain_ticking,),
     undo_handlers=(rules.REVERSAL,),
     write_kinds=(write.WRITE,),

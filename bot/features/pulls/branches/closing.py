@@ -13,6 +13,7 @@ from bot.basics.vocabulary import Instant, IssueId, ItemState, Permission, Relat
 from bot.features.pulls.branches.tracking import list_pulls_carried_by_merge
 from bot.github import reader
 from bot.orchestrator.act.issue_state import define_state_write
+from bot.orchestrator.act.write_kind import WriteKind
 from bot.orchestrator.inputs import adoption, decision_needs, name_lookup, reply_limit
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
@@ -70,6 +71,14 @@ class CloseMerged(Action):
     item: IssueId
     at: Instant
     """The time of the merge."""
+
+    @classmethod
+    def define_write(cls) -> WriteKind[CloseMerged]:
+        return define_state_write(
+            cls,
+            is_due=lambda action, audience: _is_open_since_merge(action.item, action.at, audience.state),
+            describe=lambda action, log: f"close {log.format_item(action.item)}",
+        )
 
 
 @kind("closed-by-merge")
@@ -267,8 +276,3 @@ async def _find_issues_github_leaves_open(
 
 
 NEEDS = DecisionNeeds(_list_read_keys, ask=_fetch_closable_issues)
-WRITE_KIND = define_state_write(
-    CloseMerged,
-    is_due=lambda action, audience: _is_open_since_merge(action.item, action.at, audience.state),
-    describe=lambda action, log: f"close {log.format_item(action.item)}",
-)

@@ -9,7 +9,6 @@ from bot.state.feature_tables.stated_reverts import STATED_REVERTS
 
 MERGES = Feature(
     tables=(BRANCHES, STATED_REVERTS),
-    write_kinds=(closing.WRITE_KIND,),
     rules=(tracking.record_branches, inference.infer_links, reverts.record_reverts),
     decision_inputs=(tracking.NEEDS, closing.NEEDS),
     final_rules=(closing.close_issues_after_merge,),

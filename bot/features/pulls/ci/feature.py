@@ -12,8 +12,6 @@ from bot.state.feature_tables.ci_runs import CI_RUNS
 
 CI = Feature(
     tables=(CI_RUNS,),
-    write_kinds=(rerun.WRITE_KIND,),
-    receipt_handlers=(rerun.RECEIPT,),
     rules=(results.record_results, rerun.decide_rerun),
     decision_inputs=(results.NEEDS,),
     workers=(ResultWatcher, StoppedWorkflowWatcher, PullTriggerWatcher),

@@ -27,7 +27,6 @@ from bot.record.payload import Done
 from bot.record.snapshots import RunKind
 from bot.state.feature_tables.ci_runs import CI_RUNS, CheckFailureCause, blame_failure, list_failed_head_runs
 from bot.state.feature_tables.landings import is_held_by_library_branch
-from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
 from bot.state.pending import PendingAction
 
@@ -59,6 +58,29 @@ class RerunFailedJobs(Action):
     item: IssueId
     run: int
     attempt: int
+
+    @classmethod
+    def define_write(cls) -> WriteKind[RerunFailedJobs]:
+        return WriteKind(
+            action=cls,
+            target=make_item_target("rerun"),
+            priority=WritePriority.KEPT,
+            late_write_harm=LateWriteHarm.NONE,
+            perform=_send_rerun,
+            skip_if_unneeded=_skip_outdated_rerun,
+            describe=lambda action, log: f"start the workflow run {action.run} of {log.format_item(action.item)} again",
+        )
+
+    def fold_done(self, branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
+        """Record in the stored workflow run whether GitHub refused to re-run it."""
+        if runs := CI_RUNS.of(branch).get(self.item):
+            updated_runs = (
+                replace(run, rerun_refused=done.status >= 400)
+                if (run.id, run.attempt) == (self.run, self.attempt)
+                else run
+                for run in runs
+            )
+            CI_RUNS.put(branch, self.item, tuple(updated_runs), index)
 
 
 def schedule_reruns(pull: IssueId, state: State) -> dict[RerunDue, Instant]:
@@ -137,29 +159,3 @@ def _parse_run(body: object) -> WorkflowRun:
 def _parse_head_commit(body: object) -> str | None:
     head = parse_shape(body, Pull, "a pull request").head
     return head.sha if head else None
-
-
-def _record_rerun_response(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
-    """Record in the stored workflow run whether GitHub refused to re-run it."""
-    action = pending.action
-    assert isinstance(action, RerunFailedJobs), "the receipt is for no other action"
-    if runs := CI_RUNS.of(branch).get(action.item):
-        updated_runs = (
-            replace(run, rerun_refused=done.status >= 400)
-            if (run.id, run.attempt) == (action.run, action.attempt)
-            else run
-            for run in runs
-        )
-        CI_RUNS.put(branch, action.item, tuple(updated_runs), index)
-
-
-RECEIPT = ReceiptHandler(RerunFailedJobs, _record_rerun_response)
-WRITE_KIND = WriteKind(
-    action=RerunFailedJobs,
-    target=make_item_target("rerun"),
-    priority=WritePriority.KEPT,
-    late_write_harm=LateWriteHarm.NONE,
-    perform=_send_rerun,
-    skip_if_unneeded=_skip_outdated_rerun,
-    describe=lambda action, log: f"start the workflow run {action.run} of {log.format_item(action.item)} again",
-)

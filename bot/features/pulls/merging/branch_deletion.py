@@ -44,6 +44,19 @@ class DeleteMergedBranch(Action):
 
     item: IssueId
 
+    @classmethod
+    def define_write(cls) -> WriteKind[DeleteMergedBranch]:
+        return WriteKind(
+            action=cls,
+            target=make_item_target("branch"),
+            priority=WritePriority.GATE,
+            late_write_harm=LateWriteHarm.NONE,
+            perform=_delete_branch,
+            render=_attach_runner_commits,
+            describe=lambda action, log: f"delete the branch of {log.format_item(action.item)}",
+            skip_if_unneeded=lambda task, _: skip_if_no_call(task),
+        )
+
 
 def delete_merged_branches(inbound: Inbound, situation: Situation, changes: DecisionChanges) -> Iterator[Action]:
     """Yield a deletion for each pull request that has just been merged, and that has a runner's commit."""
@@ -103,15 +116,3 @@ async def _may_delete_branch(pull: MergeablePull, runner_commits: Collection[str
     if first_commit is None or not (first_commit.sha in runner_commits or first_commit.list_issues()):
         return False
     return not await remote.is_used_by_other_pull(branch, pull.number)
-
-
-WRITE = WriteKind(
-    action=DeleteMergedBranch,
-    target=make_item_target("branch"),
-    priority=WritePriority.GATE,
-    late_write_harm=LateWriteHarm.NONE,
-    perform=_delete_branch,
-    render=_attach_runner_commits,
-    describe=lambda action, log: f"delete the branch of {log.format_item(action.item)}",
-    skip_if_unneeded=lambda task, _: skip_if_no_call(task),
-)

@@ -2,7 +2,6 @@
 
 from bot.features.pulls.merging import branch_deletion, commands, rules
 from bot.features.pulls.merging.request import landing_facts, plan_closing
-from bot.features.pulls.merging.workers import write
 from bot.features.pulls.merging.workers.landing_worker import LandingWatcher
 from bot.features.pulls.merging.workers.stop_worker import StopWatcher
 from bot.features.pulls.merging.workers.worker import MergeWatcher
@@ -14,8 +13,6 @@ MERGING = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
     tables=(MERGE_REQUESTS, LANDINGS, OWN_MERGES),
-    write_kinds=(write.WRITE, plan_closing.WRITE, branch_deletion.WRITE),
-    receipt_handlers=(write.RECEIPT,),
     rules=(rules.decide_merging, landing_facts.decide_landing, plan_closing.decide_plan_closing),
     final_rules=(branch_deletion.delete_merged_branches,),
     decision_inputs=(commands.NEEDS, rules.NEEDS),

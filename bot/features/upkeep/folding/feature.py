@@ -7,7 +7,6 @@ from bot.features.upkeep.folding.replies import (
     OutdatedWatcher,
     decide_outdated_reply,
 )
-from bot.features.upkeep.folding.write import WRITE
 from bot.orchestrator.feature import Feature
 
 FOLDING = Feature(
@@ -15,5 +14,4 @@ FOLDING = Feature(
     receipt_handlers=(RECEIPT,),
     rules=(decide_outdated_reply,),
     workers=(OutdatedWatcher,),
-    write_kinds=(WRITE,),
 )

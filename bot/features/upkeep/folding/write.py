@@ -29,6 +29,18 @@ class MinimizeComment(Action):
     item: IssueId
     comment: CommentId
 
+    @classmethod
+    def define_write(cls) -> WriteKind[MinimizeComment]:
+        return WriteKind(
+            action=cls,
+            target=make_item_target("outdated"),
+            priority=WritePriority.KEPT,
+            late_write_harm=LateWriteHarm.NONE,
+            perform=minimize_comment,
+            settle=resend_prepared_call,
+            describe=lambda action, log: f"fold our comment {action.comment} of {log.format_item(action.item)}",
+        )
+
 
 async def minimize_comment(task: WriteTask) -> WriteResult:
     """Hide a comment of ecos on GitHub as outdated, unless it is gone, pinned or hidden already."""
@@ -56,14 +68,3 @@ def _parse_hideable_node_id(own_user: UserId, body: Any) -> str | None:
     if comment.node_id is None:
         raise build_unexpected_answer_error("a comment", "it has no node_id")
     return comment.node_id
-
-
-WRITE = WriteKind(
-    action=MinimizeComment,
-    target=make_item_target("outdated"),
-    priority=WritePriority.KEPT,
-    late_write_harm=LateWriteHarm.NONE,
-    perform=minimize_comment,
-    settle=resend_prepared_call,
-    describe=lambda action, log: f"fold our comment {action.comment} of {log.format_item(action.item)}",
-)

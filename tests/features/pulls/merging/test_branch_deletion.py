@@ -5,7 +5,7 @@ import asyncio
 import pytest
 
 from bot.basics.vocabulary import ItemState, RepoName
-from bot.features.pulls.merging.branch_deletion import WRITE, DeleteMergedBranch, delete_merged_branches
+from bot.features.pulls.merging.branch_deletion import DeleteMergedBranch, delete_merged_branches
 from bot.github.writes.task import TimedOutcome, WritePostponed, WriteTask
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.record.inbound import ItemPollDue
@@ -44,8 +44,12 @@ def write(desk):
         return TimedOutcome(await desk.send(call), desk.now)
 
     action = DeleteMergedBranch(LIB)
-    task = WRITE.render(WriteTask("id", action, RepoName("acme", "lib"), 1, 99, 1, send=send), action, desk.audience)
-    result = WRITE.skip_if_unneeded(task, desk.state) or asyncio.run(WRITE.perform(task))
+    task = DeleteMergedBranch.define_write().render(
+        WriteTask("id", action, RepoName("acme", "lib"), 1, 99, 1, send=send), action, desk.audience
+    )
+    result = DeleteMergedBranch.define_write().skip_if_unneeded(task, desk.state) or asyncio.run(
+        DeleteMergedBranch.define_write().perform(task)
+    )
     return result, [call.body["variables"] for call in desk.calls if call.method != "GET"]
 
 

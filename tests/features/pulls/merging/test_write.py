@@ -6,7 +6,7 @@ import pytest
 
 from bot.basics.vocabulary import RepoName
 from bot.features.pulls.merging.request.facts import MergeOutcome
-from bot.features.pulls.merging.workers.write import WRITE, MergePull
+from bot.features.pulls.merging.workers.write import MergePull
 from bot.github.writes.task import TimedOutcome, WriteTask
 from bot.record.policy import MergeMethod, MergeMethods, Policy
 from bot.state.feature_tables.merges import MergeStage
@@ -46,7 +46,9 @@ def write(desk, action=(), pause=lambda call, earlier: 0):
     desk.answers = {f"{PULL}/merge": {"sha": "m"}, f"{PULL}/update-branch": {}, "/graphql": {"data": {}}} | desk.answers
     merge = MergePull(LIB, SITE, **{"at": ASKED_AT, "judged_at": NOW, **dict(action)})
     task = WriteTask("id", merge, RepoName("acme", "lib"), 1, 99, 1, send=send)
-    outcome = asyncio.run(WRITE.perform(WRITE.render(task, merge, desk.audience))).details.get(MergeOutcome)
+    outcome = asyncio.run(
+        MergePull.define_write().perform(MergePull.define_write().render(task, merge, desk.audience))
+    ).details.get(MergeOutcome)
     sent = [(call.path.rpartition("/")[2], call.body) for call in desk.calls if call.method != "GET"]
     return sent, outcome and outcome.stage
 

@@ -21,7 +21,6 @@ from bot.record.log_text import LogFormatter
 from bot.record.payload import Done
 from bot.state import graph
 from bot.state.feature_tables.claims import ClaimHolder
-from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import Declaration, State
 from bot.state.pending import PendingAction
 from bot.state.tables import FeatureTable
@@ -94,6 +93,39 @@ class FileIssue(Action):
     def required_repositories(self) -> tuple[RepoId, ...]:
         return self.item.repo, self.repo
 
+    @classmethod
+    def define_write(cls) -> WriteKind[FileIssue]:
+        return WriteKind(
+            action=cls,
+            target=make_item_target("discovered"),
+            priority=WritePriority.ONCE,
+            late_write_harm=LateWriteHarm.TWIN,
+            perform=file_issue,
+            settle=close_duplicate_issues,
+            describe=lambda action, log: (
+                f"file {log.quote_text(action.title)}, found at {log.format_item(action.item)}"
+            ),
+            render=_attach_new_issue,
+        )
+
+    def fold_done(self, branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
+        """Record the links of a newly filed issue. That is needed since texts written by ecos state no links."""
+        filed = done.details.get(IssueFiled)
+        if filed is None:
+            return
+        placement = self.placement
+        new_issue = IssueId(self.repo, filed.number)
+        if new_issue.repo not in branch.repositories:
+            return
+        DISCOVERED_ISSUES.put(branch, new_issue, FilingIdentity(), index)
+        if placement is not None:
+            links = list_discovery_links(new_issue, self.item, placement.kinship, placement.plan)
+            PENDING_LINKS.put(branch, new_issue, PendingLinks(links, placement.provenance), index)
+        elif self.item in branch.items:
+            link = Link(new_issue, Relation.RELATES, self.item)
+            provenance = Provenance(self.by.user, self.by.agent, Permission.TRIAGE)
+            graph.declare_link(branch, link, Declaration(provenance, None, now), index)
+
 
 def count_remaining_filings(holder: ClaimHolder, state: State, now: Instant) -> int:
     """Return how many more issues the agent may file now within its daily limit."""
@@ -105,26 +137,6 @@ def count_remaining_filings(holder: ClaimHolder, state: State, now: Instant) -> 
 def build_file_issue_action(call: WorkCalled) -> FileIssue:
     assert call.title is not None
     return FileIssue(call.item, call.by, call.title, call.text, call.placement)
-
-
-def _record_links_of_filed_issue(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
-    """Record the links of a newly filed issue. That is needed since texts written by ecos state no links."""
-    action = pending.action
-    filed = done.details.get(IssueFiled)
-    if not isinstance(action, FileIssue) or filed is None:
-        return
-    placement = action.placement
-    new_issue = IssueId(action.repo, filed.number)
-    if new_issue.repo not in branch.repositories:
-        return
-    DISCOVERED_ISSUES.put(branch, new_issue, FilingIdentity(), index)
-    if placement is not None:
-        links = list_discovery_links(new_issue, action.item, placement.kinship, placement.plan)
-        PENDING_LINKS.put(branch, new_issue, PendingLinks(links, placement.provenance), index)
-    elif action.item in branch.items:
-        link = Link(new_issue, Relation.RELATES, action.item)
-        provenance = Provenance(action.by.user, action.by.agent, Permission.TRIAGE)
-        graph.declare_link(branch, link, Declaration(provenance, None, now), index)
 
 
 def list_discovery_links(
@@ -184,16 +196,3 @@ def _digest_call(call: WorkCalled | FileIssue, title: str, body: str) -> str:
     """Return a digest of the agent, the item, the placement and the text, by which a repeated call is recognised."""
     placement = call.placement and f"{call.placement.repo} {call.placement.kinship}"
     return hash_text(f"{call.by.agent} {call.item.repo}/{call.item.number} {placement}\n{title}\n{body}")
-
-
-RECEIPT = ReceiptHandler(FileIssue, _record_links_of_filed_issue)
-WRITE_KIND = WriteKind(
-    action=FileIssue,
-    target=make_item_target("discovered"),
-    priority=WritePriority.ONCE,
-    late_write_harm=LateWriteHarm.TWIN,
-    perform=file_issue,
-    settle=close_duplicate_issues,
-    describe=lambda action, log: f"file {log.quote_text(action.title)}, found at {log.format_item(action.item)}",
-    render=_attach_new_issue,
-)

@@ -8,6 +8,7 @@ from bot.github.port import Call
 from bot.github.writes.own_comments import build_thread_path
 from bot.github.writes.task import WriteTask
 from bot.orchestrator.act.issue_state import define_state_write
+from bot.orchestrator.act.write_kind import WriteKind
 from bot.orchestrator.say.audience import Audience
 from bot.record.action import Action
 from bot.record.kind import kind
@@ -23,18 +24,19 @@ class CloseUnchanged(Action):
     item: IssueId
     question: TextId
 
+    @classmethod
+    def define_write(cls) -> WriteKind[CloseUnchanged]:
+        return define_state_write(
+            cls,
+            is_due=_is_still_unconfirmed,
+            describe=lambda action, log: f"close {log.format_item(action.item)}, which needs no change",
+        )
+
 
 def _is_still_unconfirmed(action: CloseUnchanged, audience: Audience) -> bool:
     """Return whether nobody has answered the question or closed the issue since."""
     question = find_unconfirmed_no_change(action.item, audience.state)
     return question is not None and question.text == action.question
-
-
-WRITE_KIND = define_state_write(
-    CloseUnchanged,
-    is_due=_is_still_unconfirmed,
-    describe=lambda action, log: f"close {log.format_item(action.item)}, which needs no change",
-)
 
 
 @kind("close-needless-pull")
@@ -44,6 +46,15 @@ class CloseNeedlessPull(Action):
     item: IssueId
     issue: IssueId
 
+    @classmethod
+    def define_write(cls) -> WriteKind[CloseNeedlessPull]:
+        return define_state_write(
+            cls,
+            is_due=_is_still_needless,
+            describe=lambda action, log: f"close {log.format_item(action.item)}, whose script now changes nothing",
+            build_call=_build_close_pull_call,
+        )
+
 
 def _is_still_needless(action: CloseNeedlessPull, audience: Audience) -> bool:
     state = audience.state
@@ -52,11 +63,3 @@ def _is_still_needless(action: CloseNeedlessPull, audience: Audience) -> bool:
 
 def _build_close_pull_call(task: WriteTask) -> Call:
     return Call(task.installation, "PATCH", build_thread_path(task), body={"state": "closed"})
-
-
-PULL_WRITE_KIND = define_state_write(
-    CloseNeedlessPull,
-    is_due=_is_still_needless,
-    describe=lambda action, log: f"close {log.format_item(action.item)}, whose script now changes nothing",
-    build_call=_build_close_pull_call,
-)

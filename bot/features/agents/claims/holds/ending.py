@@ -35,6 +35,18 @@ class EndQuestion(Action):
     login: str
     """The person who ended the hold. It is empty if the issue was closed or taken."""
 
+    @classmethod
+    def define_write(cls) -> WriteKind[EndQuestion]:
+        return WriteKind(
+            action=cls,
+            target=make_item_target("questions"),
+            priority=WritePriority.ONCE,
+            late_write_harm=LateWriteHarm.NONE,
+            perform=_edit_question_comment,
+            describe=lambda action, log: f"say that the hold of {log.format_item(action.item)} has ended",
+            render=_attach_hold_ended_text,
+        )
+
 
 @kind("question-ended")
 class QuestionEnded(WriteOutcomeDetail):
@@ -85,14 +97,3 @@ async def _edit_question_comment(task: WriteTask) -> WriteResult:
     if isinstance(response, PermanentRefusal) and response.status in (404, 410):
         return WritePerformed(response.status, already=True)
     return postpone_or_give_up(task, response)
-
-
-WRITE_KIND = WriteKind(
-    action=EndQuestion,
-    target=make_item_target("questions"),
-    priority=WritePriority.ONCE,
-    late_write_harm=LateWriteHarm.NONE,
-    perform=_edit_question_comment,
-    describe=lambda action, log: f"say that the hold of {log.format_item(action.item)} has ended",
-    render=_attach_hold_ended_text,
-)

@@ -16,6 +16,7 @@ from bot.github.writes.own_comments import build_thread_path
 from bot.github.writes.single_call import send_prepared_call
 from bot.github.writes.task import WritePerformed, WriteResult, WriteTask
 from bot.orchestrator.act.issue_state import define_state_write
+from bot.orchestrator.act.write_kind import WriteKind
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
@@ -38,6 +39,18 @@ class CloseDropped(Action):
     issue: IssueId
     head: str = ""
     """If nobody dropped ``issue`` by command, the only commit at which the pull request may be closed."""
+
+    @classmethod
+    def define_write(cls) -> WriteKind[CloseDropped]:
+        return replace(
+            define_state_write(
+                cls,
+                _is_still_due,
+                lambda action, log: f"close the dropped {log.format_item(action.item)}",
+                _build_close_call,
+            ),
+            perform=_close_unless_changed,
+        )
 
 
 def close_dropped_items(inbound: Inbound, situation: Situation, changes: DecisionChanges) -> Iterator[Action]:
@@ -114,14 +127,3 @@ async def _close_unless_changed(task: WriteTask) -> WriteResult:
         if shown.state != "open" or shown.head is None or shown.head.sha != action.head:
             return WritePerformed(0, as_of=task.as_of, already=True)
     return await send_prepared_call(task)
-
-
-WRITE_KIND = replace(
-    define_state_write(
-        CloseDropped,
-        _is_still_due,
-        lambda action, log: f"close the dropped {log.format_item(action.item)}",
-        _build_close_call,
-    ),
-    perform=_close_unless_changed,
-)

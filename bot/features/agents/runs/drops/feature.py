@@ -9,7 +9,6 @@ DROPPING = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
     tables=(DROPS, DROPPED_BASES, RESTORED_ISSUES),
-    write_kinds=(closing.WRITE_KIND,),
     rules=(rules.decide_drops,),
     decision_inputs=(commands.NEEDS, rules.NEEDS),
     final_rules=(closing.close_dropped_items,),

@@ -8,7 +8,6 @@ from bot.state.feature_tables.removed_work import REMOVED_WORK
 
 REMOVALS = Feature(
     tables=(REMOVED_WORK, BRANCH_INSPECTIONS),
-    write_kinds=(reopening.WRITE_KIND,),
     rules=(rules.decide_branch_work, reopening.decide_reopening),
     decision_inputs=(rules.NEEDS,),
     workers=(BranchWatcher,),

@@ -10,6 +10,7 @@ from bot.github.port import Call
 from bot.github.writes.own_comments import build_thread_path
 from bot.github.writes.task import WriteTask
 from bot.orchestrator.act.issue_state import define_state_write
+from bot.orchestrator.act.write_kind import WriteKind
 from bot.orchestrator.inputs.adoption import is_adopted
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
@@ -41,6 +42,15 @@ class ReopenUnfinished(Action):
     """The action that reopens the issue ``item``, since the merge that closed it lacked its work."""
 
     item: IssueId
+
+    @classmethod
+    def define_write(cls) -> WriteKind[ReopenUnfinished]:
+        return define_state_write(
+            cls,
+            is_due=lambda action, audience: _is_closed_without_work(action.item, audience.state),
+            describe=lambda action, log: f"reopen {log.format_item(action.item)}",
+            build_call=_build_reopen_call,
+        )
 
 
 @kind("reopened-without-work")
@@ -97,11 +107,3 @@ def decide_reopening(inbound: Inbound, situation: Situation) -> Decision:
 
 def _build_reopen_call(task: WriteTask) -> Call:
     return Call(task.installation, "PATCH", build_thread_path(task), body={"state": "open"})
-
-
-WRITE_KIND = define_state_write(
-    ReopenUnfinished,
-    is_due=lambda action, audience: _is_closed_without_work(action.item, audience.state),
-    describe=lambda action, log: f"reopen {log.format_item(action.item)}",
-    build_call=_build_reopen_call,
-)

@@ -2,6 +2,7 @@
 
 from bot.basics.vocabulary import IssueId
 from bot.orchestrator.act.issue_state import define_state_write
+from bot.orchestrator.act.write_kind import WriteKind
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Action
@@ -29,15 +30,16 @@ class CloseMergedPlan(Action):
 
     item: IssueId
 
+    @classmethod
+    def define_write(cls) -> WriteKind[CloseMergedPlan]:
+        return define_state_write(
+            cls,
+            is_due=lambda action, audience: audience.is_open(action.item),
+            describe=lambda action, log: f"close {log.format_item(action.item)}, whose work is merged",
+        )
+
 
 def decide_plan_closing(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, PlanClosingCalled):
         return EMPTY_DECISION
     return Decision((TerminalCommandAnswered(()),), (CloseMergedPlan(inbound.item),))
-
-
-WRITE = define_state_write(
-    CloseMergedPlan,
-    is_due=lambda action, audience: audience.is_open(action.item),
-    describe=lambda action, log: f"close {log.format_item(action.item)}, whose work is merged",
-)

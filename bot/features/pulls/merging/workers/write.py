@@ -51,7 +51,6 @@ from bot.record.policy import MergeMethod
 from bot.state.feature_tables.branches import find_base
 from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeNote, MergeStage
-from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
 from bot.state.pending import PendingAction
 from bot.text.issue_commits import disarm_closing_words
@@ -78,6 +77,37 @@ class MergePull(Action):
     judged_at: Instant = Instant(0)
     is_behind: bool = False
     """Whether only its base is to be merged into its branch."""
+
+    @classmethod
+    def define_write(cls) -> WriteKind[MergePull]:
+        return WriteKind(
+            action=cls,
+            target=make_item_target("merge"),
+            priority=WritePriority.ONCE,
+            late_write_harm=LateWriteHarm.NONE,
+            perform=_perform_merge_step,
+            render=_attach_candidate,
+            describe=_describe_action,
+        )
+
+    def fold_done(self, branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
+        """Store the stage in which a write left its pull request, or the time when it was marked as ready."""
+        outcome = done.details.get(MergeOutcome)
+        requested = find_requested_pull(self.asked, self.at, self.item, branch)
+        if requested is None:
+            return
+        if outcome is not None:  # Also after a cancellation, which may have come too late.
+            ended = replace(requested, stage=outcome.stage, note=outcome.note, merge_commit=outcome.merge_commit)
+            store_requested_pull(branch, self.asked, ended, index)
+            store_landing(branch, self.asked, ended, index, now)
+        elif (self.is_draft or self.is_behind) and done.status:  # Without one, nothing was sent.
+            store_requested_pull(branch, self.asked, replace(requested, ready_at=now), index)
+
+    def fold_refusal(self, branch: State, reason: str, index: Index) -> None:
+        requested = find_requested_pull(self.asked, self.at, self.item, branch)
+        if requested is not None and requested.stage is MergeStage.WAITING:
+            note = MergeNote(MergeCause.GITHUB_REFUSED, (reason,))
+            store_requested_pull(branch, self.asked, replace(requested, stage=MergeStage.REFUSED, note=note), index)
 
 
 def list_pending_merges(state: State) -> list[MergePull]:
@@ -240,43 +270,8 @@ def _list_finished_issues(pull: IssueId, audience: Audience) -> list[IssueId]:
     )
 
 
-def _record_outcome(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
-    """Store the stage in which a write left its pull request, or the time when it was marked as ready."""
-    action = pending.action
-    outcome = done.details.get(MergeOutcome)
-    assert isinstance(action, MergePull), "the receipt is for no other action"
-    requested = find_requested_pull(action.asked, action.at, action.item, branch)
-    if requested is None:
-        return
-    if outcome is not None:  # Also after a cancellation, which may have come too late.
-        ended = replace(requested, stage=outcome.stage, note=outcome.note, merge_commit=outcome.merge_commit)
-        store_requested_pull(branch, action.asked, ended, index)
-        store_landing(branch, action.asked, ended, index, now)
-    elif (action.is_draft or action.is_behind) and done.status:  # Without one, nothing was sent.
-        store_requested_pull(branch, action.asked, replace(requested, ready_at=now), index)
-
-
-def _record_refusal(branch: State, action: MergePull, reason: str, index: Index) -> None:
-    requested = find_requested_pull(action.asked, action.at, action.item, branch)
-    if requested is not None and requested.stage is MergeStage.WAITING:
-        note = MergeNote(MergeCause.GITHUB_REFUSED, (reason,))
-        store_requested_pull(branch, action.asked, replace(requested, stage=MergeStage.REFUSED, note=note), index)
-
-
 def _describe_action(action: MergePull, log: LogFormatter) -> str:
     pull = log.format_item(action.item)
     if action.is_behind:
         return f"update the branch of {pull}"
     return f"mark {pull} as ready for review" if action.is_draft else f"merge {pull}"
-
-
-RECEIPT = ReceiptHandler(MergePull, _record_outcome, _record_refusal)
-WRITE = WriteKind(
-    action=MergePull,
-    target=make_item_target("merge"),
-    priority=WritePriority.ONCE,
-    late_write_harm=LateWriteHarm.NONE,
-    perform=_perform_merge_step,
-    render=_attach_candidate,
-    describe=_describe_action,
-)
