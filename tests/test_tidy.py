@@ -20,7 +20,7 @@ import pytest
 import yaml
 
 from bot.cli.index import COMMANDS_BY_NAME
-from bot.features.feature_list import PACKAGES_WITH_KINDS, find_modules_with_kinds
+from bot.features.feature_list import DECLARING_PACKAGES, find_declaring_modules
 from bot.github import app_permissions
 from bot.runner.jobs.offered_profiles import ALL_KINDS
 from bot.system.garbage_collector import pause_garbage_collector
@@ -44,8 +44,8 @@ IMPORTS_BY_NAME: dict[str, tuple[set[str], str]] = {
         "the list of features is too slow to import for the commands of agents",
     ),
     "bot.features.feature_list": (
-        {module for package in PACKAGES_WITH_KINDS for module in find_modules_with_kinds(package)},
-        "a kind is declared once, and listed nowhere",
+        {module for package in DECLARING_PACKAGES for module in find_declaring_modules(package)},
+        "a kind or a feature is declared once, and imported by no list",
     ),
     "bot.runner.jobs.loop": (
         {f"bot.runner.jobs.kinds.{kind}" for kind in ALL_KINDS},

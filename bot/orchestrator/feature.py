@@ -1,7 +1,7 @@
 """Defines ``Feature``, through which a feature plugs its commands, rules, state and workers into the core.
 
-The core treats what a feature registers like its own definitions. ``bot/features/feature_list.py`` lists the features,
-and ``bot/features/upkeep/mute/`` is a small one to read first.
+The core treats what a feature registers like its own definitions. ``bot/features/feature_list.py`` finds each that is
+named ``FEATURE``, and ``bot/features/upkeep/mute/`` is a small one to read first.
 
 The fields use these words. An *inbound* is what arrives, such as a webhook or the call of a tool. A rule or a
 command's handler decides it, and returns *facts*, which folds apply to the state, and *actions*, which are writes on

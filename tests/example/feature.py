@@ -91,7 +91,7 @@ def _describe_salute(fact: Saluted | SaluteCalled, log: LogFormatter) -> str:
     return f"{format_provenance(fact.provenance)} saluted to {log.format_item(fact.item)}"
 
 
-SALUTE = Feature(
+FEATURE = Feature(
     commands=(
         CommandSpec(
             value=Salute,

@@ -3,15 +3,15 @@
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from bot.features.feature_list import FEATURES
+from bot.features.feature_list import load_features
 from bot.orchestrator.feature import Feature, register_feature_rows
 
 
 @contextmanager
 def register_extra_feature(feature: Feature) -> Iterator[None]:
     """Register ``feature`` beside the shipped features for the length of the block."""
-    register_feature_rows((*FEATURES, feature))
+    register_feature_rows((*load_features(), feature))
     try:
         yield
     finally:
-        register_feature_rows(FEATURES)
+        register_feature_rows(load_features())

@@ -1,4 +1,4 @@
-"""Each command, fact and message is registered in every registry that needs it, by the core or by a feature."""
+"""Each command, fact, message and action has all that the core calls for it, and is found when ecos starts."""
 
 from collections import Counter
 
@@ -8,7 +8,7 @@ from msgspec.structs import fields
 from bot.basics.registry import Registry
 from bot.commands.catalogue import list_command_specs
 from bot.commands.command import Command
-from bot.features.feature_list import FEATURES, PACKAGES_WITH_KINDS, find_modules_with_kinds
+from bot.features.feature_list import DECLARING_PACKAGES, find_declaring_modules, load_features
 from bot.features.plans.drafts.purposes import PURPOSES
 from bot.orchestrator import feature as declaration
 from bot.orchestrator.act.write_table import list_write_kinds
@@ -28,6 +28,7 @@ from bot.state.maintained_aspects import get_maintained_aspects
 from tests.features.extra_feature import register_extra_feature
 from tests.orchestrator.decider import Decider
 from tests.record.nouns import RECORD_TYPES, list_record_subclasses
+from tests.tidy_harness import ROOT
 
 COMMANDS = {command_type.__name__ for command_type in Command.__subclasses__()}
 """The commands by name, because a dataclass with slots is created twice, and its first class may live on for
@@ -58,12 +59,18 @@ def test_each_fact_outcome_and_inbound_of_a_feature_describes_itself(base):
 
 
 def test_every_kind_is_declared_where_a_starting_program_finds_it():
-    found = {module for package in PACKAGES_WITH_KINDS for module in find_modules_with_kinds(package)}
+    found = {module for package in DECLARING_PACKAGES for module in find_declaring_modules(package)}
     dispatched = [*apply_fact.registry.items(), *render_message.registry.items()]
 
-    assert found == set(find_modules_with_kinds(""))
+    assert found == set(find_declaring_modules(""))
     assert found >= {record.__module__ for record in RECORD_TYPES}
     assert found >= {function.__module__ for record, function in dispatched if record is not object}
+
+
+def test_every_feature_in_the_sources_is_loaded():
+    sources = (file.read_text("utf-8") for file in (ROOT / "bot/features").rglob("*.py"))
+
+    assert len(load_features()) == sum(source.count(" Feature(") for source in sources)
 
 
 def test_each_action_and_each_refreshed_aspect_has_exactly_one_write_kind() -> None:
@@ -94,7 +101,7 @@ def test_every_field_of_a_feature_is_added_to_a_registry() -> None:
     for field in fields(Feature):
         if field.name == "extensions":  # These registries belong to features. See the next test.
             continue
-        rows = tuple(row for feature in FEATURES for row in getattr(feature, field.name))
+        rows = tuple(row for feature in load_features() for row in getattr(feature, field.name))
         assert rows in filled, field.name
 
 

@@ -14,8 +14,7 @@ from functools import cache
 from importlib import import_module
 from pathlib import Path
 
-from bot.features import feature_list
-from bot.orchestrator.feature import Feature
+from bot.features.feature_list import find_declaring_modules
 from bot.state.tables import FeatureTable
 
 ALLOWED_READS: dict[str, set[str]] = {
@@ -86,12 +85,10 @@ def list_groups_from_top() -> list[str]:
 
 def find_owning_groups() -> dict[str, str]:
     """Return the group whose ``Feature`` lists each table, by the table's stored name."""
-    source = Path(feature_list.__file__).read_text("utf-8")
     owners = {}
-    for group, path in re.findall(r"^from bot\.features\.(\w+)\.(\S+) import", source, re.MULTILINE):
-        for value in vars(import_module(f"bot.features.{group}.{path}")).values():
-            if isinstance(value, Feature):
-                owners |= {table.name: group for table in value.tables}
+    for module in find_declaring_modules("features"):
+        if feature := getattr(import_module(module), "FEATURE", None):
+            owners |= {table.name: module.split(".")[2] for table in feature.tables}
     return owners
 
 

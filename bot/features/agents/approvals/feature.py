@@ -4,7 +4,7 @@ from bot.features.agents.approvals import commands, rules
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.approvals import APPROVALS, BOT_EDITS, EDITS
 
-APPROVING = Feature(
+FEATURE = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
     tables=(EDITS, APPROVALS, BOT_EDITS),

@@ -52,7 +52,7 @@ def _decide_receipt(inbound: Inbound, situation: Situation) -> Decision:
     return Decision(tuple(facts))
 
 
-RECEIPTS = Feature(
+FEATURE = Feature(
     tables=(COMMENT_RECEIPTS,),
     rules=(_decide_receipt,),
 )

@@ -23,7 +23,7 @@ from bot.state.feature_tables.agents import AGENTS, CONSENTS, PROFILES
 from bot.state.feature_tables.claims import CLAIM_TABLES, GIVEN_BACK_BY
 from bot.state.feature_tables.holds import HOLD_TABLES
 
-CLAIMING = Feature(
+FEATURE = Feature(
     commands=COMMAND_SPECS,
     command_handlers=COMMAND_HANDLERS,
     tables=(

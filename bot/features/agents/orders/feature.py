@@ -7,7 +7,7 @@ from bot.orchestrator.feature import Extension, Feature
 from bot.orchestrator.inputs.admission import REPOSITORY_KEEPERS
 from bot.state.feature_tables.orders import ORDERS
 
-ORDERING = Feature(
+FEATURE = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
     tables=(ORDERS,),

@@ -14,7 +14,7 @@ from bot.features.agents.repairs.events import EVENTS
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.repairs import MERGED_PULL_MAKERS, REPAIRS
 
-REPAIRING = Feature(
+FEATURE = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
     tables=(REPAIRS, MERGED_PULL_MAKERS),

@@ -5,7 +5,7 @@ from bot.features.agents.reverts.watcher import RevertWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.reverts import REVERT_ISSUES
 
-REVERTING = Feature(
+FEATURE = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
     tables=(facts.REVERT_PLANS, REVERT_ISSUES),

@@ -28,7 +28,7 @@ from bot.state.feature_tables.pull_tests import PULL_TESTS, UNDELIVERED_RESULTS
 from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 
-AGENT_RUNS_FEATURE = Feature(
+FEATURE = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
     tables=(

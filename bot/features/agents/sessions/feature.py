@@ -7,7 +7,7 @@ from bot.features.agents.sessions.handlers import COMMAND_HANDLER
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.sessions import SESSIONS
 
-SHARING = Feature(
+FEATURE = Feature(
     commands=(COMMAND_SPEC,),
     command_handlers=(COMMAND_HANDLER,),
     tables=(SESSIONS,),

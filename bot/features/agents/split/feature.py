@@ -33,7 +33,7 @@ _PURPOSE = PurposeDefinition(
     effect=ApprovalEffect(approval.approve_split, approval.get_last_approved_split_draft),
 )
 
-SPLITTING = Feature(
+FEATURE = Feature(
     command_handlers=(handler.COMMAND_HANDLER,),
     tables=(
         facts.SPLITS,

@@ -14,7 +14,7 @@ from bot.orchestrator.feature import Extension, Feature
 from bot.state.feature_tables.activity import FREEING_TIMES, IDLE_PERIODS
 from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
 
-AWARENESS = Feature(
+FEATURE = Feature(
     commands=COMMAND_SPECS,
     command_handlers=COMMAND_HANDLERS,
     tables=(

@@ -3,4 +3,4 @@
 from bot.features.oversight.preflight.in_proposal.worker import ProposalPreflights
 from bot.orchestrator.feature import Feature
 
-PREFLIGHT = Feature(workers=(ProposalPreflights,))
+FEATURE = Feature(workers=(ProposalPreflights,))

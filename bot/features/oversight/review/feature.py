@@ -7,7 +7,7 @@ from bot.features.oversight.review.plan_command import (
 )
 from bot.orchestrator.feature import Feature
 
-REVIEW = Feature(
+FEATURE = Feature(
     commands=(PLAN_COMMAND_SPEC,),
     command_handlers=(PLAN_COMMAND_HANDLER,),
     decision_inputs=(PLAN_NEEDS,),

@@ -90,7 +90,7 @@ _WRITE_KIND = WriteKind(
     render=lambda task, action, audience: replace(task, write_input=build_verdict_check(action.item, audience)),
     skip_if_unneeded=skip_unneeded_write,
 )
-VERDICT_CHECKS = Feature(
+FEATURE = Feature(
     write_kinds=(_WRITE_KIND,),
     # A skipped write leaves the last run on GitHub, where it can still be edited.
     maintained_aspects=(MaintainedAspect(VERDICT_CHECK, lambda done: True if done.text else None),),

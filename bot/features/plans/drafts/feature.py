@@ -27,7 +27,7 @@ from bot.features.plans.drafts.writers.session_notes_writer import SessionNotesW
 from bot.orchestrator.feature import Extension, Feature
 from bot.state.feature_tables.planning_usage import PLANNING_USAGE
 
-DRAFTS = Feature(
+FEATURE = Feature(
     commands=COMMAND_SPECS,
     command_handlers=COMMAND_HANDLERS,
     tables=(

@@ -17,7 +17,7 @@ from bot.orchestrator.sync.follow_up import FollowUp
 from bot.record.action import BLOCKED_LABEL, RefreshItemAspect
 from bot.state.maintained_aspects import MaintainedAspect
 
-LABELS = Feature(
+FEATURE = Feature(
     undo_handlers=(REVERSAL,),
     write_kinds=(
         WriteKind(

@@ -11,7 +11,7 @@ from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.plans import OVERRULED_PREDECESSORS
 from bot.state.feature_tables.unlinked_pairs import UNLINKED_PAIRS
 
-LINKS = Feature(
+FEATURE = Feature(
     commands=COMMAND_SPECS,
     command_handlers=COMMAND_HANDLERS,
     tables=(LAST_UNLINKS, OVERRULED_PREDECESSORS, UNLINKED_PAIRS, confirmations.LAST_CONFIRMATIONS),

@@ -8,7 +8,7 @@ from bot.features.plans.native.texts import render_mirror_preview
 from bot.features.plans.native.undo import REVERSAL
 from bot.orchestrator.feature import Feature
 
-NATIVE = Feature(
+FEATURE = Feature(
     undo_handlers=(REVERSAL,),
     adoption_previews=(render_mirror_preview,),
     write_kinds=WRITES,

@@ -14,7 +14,7 @@ _PURPOSE = PurposeDefinition(
     switch_ticking=rules.switch_ticking,
 )
 
-PLAN_LINES = Feature(
+FEATURE = Feature(
     tables=(facts.LINE_EDIT_STATES,),
     item_explainers=(texts.explain_ticking,),
     undo_handlers=(rules.REVERSAL,),

@@ -18,7 +18,7 @@ from bot.orchestrator.sync.follow_up import FollowUp
 from bot.record.action import RefreshItemAspect
 from bot.state.maintained_aspects import MaintainedAspect
 
-ROLLUP = Feature(
+FEATURE = Feature(
     write_kinds=(
         WriteKind(
             action=RefreshItemAspect,

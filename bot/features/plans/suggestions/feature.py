@@ -6,7 +6,7 @@ from bot.features.plans.suggestions.watcher import WorkWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS
 
-SUGGESTIONS = Feature(
+FEATURE = Feature(
     commands=(COMMAND_SPEC,),
     command_handlers=(COMMAND_HANDLER,),
     tables=(answers.SUGGESTION_ANSWERS, PLAN_SUGGESTIONS),

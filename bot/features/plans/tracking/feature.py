@@ -6,7 +6,7 @@ from bot.orchestrator.sync.follow_up import FollowUp, FollowUps
 from bot.orchestrator.sync.log_upgrade import EarlierEntries
 from bot.state.feature_tables.plans import MATCHED_PARTS, PASSAGE_WORK, PLAN_ENTRIES, TRACKED_MASTERS, TRACKING_TIMES
 
-PLANS = Feature(
+FEATURE = Feature(
     commands=tracking.COMMAND_SPECS,
     command_handlers=tracking.COMMAND_HANDLERS,
     tables=(PLAN_ENTRIES, MATCHED_PARTS, PASSAGE_WORK, TRACKED_MASTERS, TRACKING_TIMES, unblocked_notice.WAITING_ITEMS),

@@ -7,7 +7,7 @@ from bot.orchestrator.sync.follow_up import FollowUp
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.stated_reverts import STATED_REVERTS
 
-MERGES = Feature(
+FEATURE = Feature(
     tables=(BRANCHES, STATED_REVERTS),
     rules=(tracking.record_branches, inference.infer_links, reverts.record_reverts),
     decision_inputs=(tracking.NEEDS, closing.NEEDS),

@@ -25,7 +25,7 @@ from bot.record.action import RefreshItemAspect
 from bot.state.feature_tables.waivers import WAIVERS
 from bot.state.maintained_aspects import MaintainedAspect
 
-CHECKS = Feature(
+FEATURE = Feature(
     commands=COMMAND_SPECS,
     command_handlers=COMMAND_HANDLERS,
     link_guards=(

@@ -10,7 +10,7 @@ from bot.features.pulls.ci.worker import ResultWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.ci_runs import CI_RUNS
 
-CI = Feature(
+FEATURE = Feature(
     tables=(CI_RUNS,),
     rules=(results.record_results, rerun.decide_rerun),
     decision_inputs=(results.NEEDS,),

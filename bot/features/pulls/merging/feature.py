@@ -9,7 +9,7 @@ from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.landings import LANDINGS, OWN_MERGES
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 
-MERGING = Feature(
+FEATURE = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
     tables=(MERGE_REQUESTS, LANDINGS, OWN_MERGES),

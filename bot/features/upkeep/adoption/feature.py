@@ -6,7 +6,7 @@ from bot.features.upkeep.adoption.leaving import DELETE_REPLIES_WRITE, clean_up_
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.adoption import ADOPTION_STOPS
 
-ADOPTION = Feature(
+FEATURE = Feature(
     commands=COMMAND_SPECS,
     command_handlers=COMMAND_HANDLERS,
     tables=(ADOPTED, ADOPTION_THREADS, ADOPTION_STOPS),

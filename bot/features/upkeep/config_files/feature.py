@@ -14,7 +14,7 @@ from bot.orchestrator.feature import Feature
 from bot.record.action import RefreshItemAspect
 from bot.state.maintained_aspects import MaintainedAspect
 
-CONFIG_FILES = Feature(
+FEATURE = Feature(
     workers=(ConfigFileWatcher,),
     write_kinds=(
         WriteKind(

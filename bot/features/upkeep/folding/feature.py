@@ -9,7 +9,7 @@ from bot.features.upkeep.folding.replies import (
 )
 from bot.orchestrator.feature import Feature
 
-FOLDING = Feature(
+FEATURE = Feature(
     tables=(ANSWERING_REPLIES, OUTDATED_REPLIES),
     receipt_handlers=(RECEIPT,),
     rules=(decide_outdated_reply,),

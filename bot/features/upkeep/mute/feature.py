@@ -4,7 +4,7 @@ from bot.features.upkeep.mute.commands import COMMAND_HANDLERS, COMMAND_SPECS
 from bot.features.upkeep.mute.facts import MUTED_UNTIL
 from bot.orchestrator.feature import Feature
 
-MUTE = Feature(
+FEATURE = Feature(
     commands=COMMAND_SPECS,
     command_handlers=COMMAND_HANDLERS,
     tables=(MUTED_UNTIL,),

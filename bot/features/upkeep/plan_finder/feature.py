@@ -6,7 +6,7 @@ from bot.features.upkeep.plan_finder.worker import PlanFinder
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.uses import MANIFEST_SUMMARIES
 
-PLAN_FINDER = Feature(
+FEATURE = Feature(
     tables=(FILE_LISTS, MANIFEST_SUMMARIES),
     rules=(record_plan_files, uses.record_manifests),
     workers=(PlanFinder,),

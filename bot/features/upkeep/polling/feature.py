@@ -5,4 +5,4 @@ from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.commands_run import COMMANDS_RUN
 from bot.state.feature_tables.last_commands import LAST_COMMANDS
 
-POLLING = Feature(tables=(COMMANDS_RUN, LAST_COMMANDS), workers=(Poller,))
+FEATURE = Feature(tables=(COMMANDS_RUN, LAST_COMMANDS), workers=(Poller,))

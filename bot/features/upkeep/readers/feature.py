@@ -4,4 +4,4 @@ from bot.features.upkeep.readers.facts import record_readers
 from bot.features.upkeep.readers.worker import ReaderWatcher
 from bot.orchestrator.feature import Feature
 
-READERS = Feature(rules=(record_readers,), workers=(ReaderWatcher,))
+FEATURE = Feature(rules=(record_readers,), workers=(ReaderWatcher,))

@@ -6,7 +6,7 @@ from bot.features.upkeep.standing_back.worker import RivalWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.standing_back import KEPT_ANSWERS, RIVAL, TAKE_OVER
 
-STANDING_BACK = Feature(
+FEATURE = Feature(
     tables=(RIVAL, TAKE_OVER, KEPT_ANSWERS),
     rules=(decide_stand_back, recognise_take_over, decide_take_over, kept_answers.give_kept_answer),
     decision_inputs=(kept_answers.NEEDS,),

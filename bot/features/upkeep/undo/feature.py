@@ -3,4 +3,4 @@
 from bot.features.upkeep.undo.commands import COMMAND_HANDLERS, COMMAND_SPECS
 from bot.orchestrator.feature import Feature
 
-UNDO = Feature(commands=COMMAND_SPECS, command_handlers=COMMAND_HANDLERS)
+FEATURE = Feature(commands=COMMAND_SPECS, command_handlers=COMMAND_HANDLERS)

@@ -171,7 +171,7 @@ def _skip_if_unchanged(task: WriteTask, state: State) -> WritePerformed | None:
     return WritePerformed(status=0, comment=task.comment, text=text_digest, as_of=task.as_of, already=True)
 
 
-RUN_COMMENT_FEATURE = Feature(
+FEATURE = Feature(
     write_kinds=(
         WriteKind(
             action=RefreshItemAspect,

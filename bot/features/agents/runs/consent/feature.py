@@ -4,7 +4,7 @@ from bot.features.agents.runs.consent import rules
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.consent import NOTED_REQUESTS, REQUEST_WAITS, WORK_CONSENTS
 
-CONSENT = Feature(
+FEATURE = Feature(
     tables=(WORK_CONSENTS, NOTED_REQUESTS, REQUEST_WAITS),
     rules=(rules.record_label_or_edit, rules.decide_consent_call, rules.decide_request_wait),
     decision_inputs=(rules.NEEDS,),

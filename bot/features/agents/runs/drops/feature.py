@@ -5,7 +5,7 @@ from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.drops import DROPPED_BASES, DROPS
 from bot.state.feature_tables.reverts import RESTORED_ISSUES
 
-DROPPING = Feature(
+FEATURE = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
     tables=(DROPS, DROPPED_BASES, RESTORED_ISSUES),

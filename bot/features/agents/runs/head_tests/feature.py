@@ -5,7 +5,7 @@ from bot.features.agents.runs.head_tests.watcher import UntakenTestWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.merge_tests import HEAD_TEST_REQUESTS
 
-HEAD_TESTS = Feature(
+FEATURE = Feature(
     tables=(HEAD_TEST_REQUESTS,),
     write_kinds=(check.WRITE_KIND,),
     maintained_aspects=(check.ASPECT,),

@@ -6,7 +6,7 @@ from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS
 from bot.state.feature_tables.removed_work import REMOVED_WORK
 
-REMOVALS = Feature(
+FEATURE = Feature(
     tables=(REMOVED_WORK, BRANCH_INSPECTIONS),
     rules=(rules.decide_branch_work, reopening.decide_reopening),
     decision_inputs=(rules.NEEDS,),

@@ -3,7 +3,7 @@
 from bot.features.agents.runs.steering import closing, commands, starting
 from bot.orchestrator.feature import Feature
 
-STEERING = Feature(
+FEATURE = Feature(
     commands=commands.COMMAND_SPECS,
     command_handlers=(starting.COMMAND_HANDLER, closing.COMMAND_HANDLER),
     decision_inputs=(starting.NEEDS, closing.NEEDS),

@@ -4,7 +4,7 @@ from bot.features.agents.runs.workflows import announcer, commands, facts
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS
 
-WORKFLOW_APPROVAL = Feature(
+FEATURE = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
     tables=(KEPT_WORKFLOWS,),

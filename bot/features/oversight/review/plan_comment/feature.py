@@ -7,7 +7,7 @@ from bot.features.oversight.review.plan_comment.watcher import OutlookWatcher
 from bot.features.plans.rollup.layout import ROLL_UP_OPENINGS
 from bot.orchestrator.feature import Extension, Feature
 
-PLAN_COMMENT = Feature(
+FEATURE = Feature(
     tables=(PLAN_OUTLOOKS,),
     rules=(decide_outlook,),
     workers=(OutlookWatcher,),
