@@ -1,4 +1,4 @@
 """The features of ecos, each in its own folder.
 
-A feature's ``feature.py`` lists what it adds to the core, and ``bot/features/feature_list.py`` lists the features.
+A feature's ``feature.py`` lists what it adds to the core, and ``bot/features/feature_list.py`` finds the features.
 """

@@ -1,4 +1,4 @@
-"""Registers the command, facts, tables and rules of approvals with the core."""
+"""Registers the command, tables and rules of approvals with the core."""
 
 from bot.features.agents.approvals import commands, rules
 from bot.orchestrator.feature import Feature

@@ -1,4 +1,4 @@
-"""Renders the replies about claims, both for threads and for agents, and the descriptions for `ecos why`."""
+"""Renders the replies about claims, both for threads and for agents."""
 
 from functools import partial
 

@@ -1,4 +1,4 @@
-"""Declares the rule and the write that plans in files add to the core."""
+"""Declares the rules that plans in files add to the core."""
 
 from bot.features.agents.plan_files import rules, stored_text
 from bot.orchestrator.feature import Feature

@@ -1,4 +1,4 @@
-"""Registers the commands, folds, tables, rules and worker of agent runs with the core."""
+"""Registers the commands, tables, rules and workers of agent runs with the core."""
 
 from bot.features.agents.runs import (
     commands,

@@ -1,4 +1,4 @@
-"""Renders the texts about agent runs: questions to people, the reply to ``/ecos stop``, and lines of `ecos why`."""
+"""Renders the texts about agent runs: questions to people, and the reply to ``/ecos stop``."""
 
 from bot.basics.vocabulary import IssueId, Language
 from bot.features.agents.runs.commands import RepairWithdrawn, RunStopped

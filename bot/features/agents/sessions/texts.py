@@ -1,4 +1,4 @@
-"""The texts of refusals, for threads and for agents, and the descriptions of session entries for `ecos why`."""
+"""The texts of refusals, for threads and for agents."""
 
 from bot.basics.vocabulary import Language
 from bot.features.agents.sessions.messages import SessionRefusalReason, SessionRefused

@@ -1,4 +1,4 @@
-"""Declares the rules, folds, writes and workers that splits add to the core, besides those that all drafts have."""
+"""Declares the tables, rules and workers that splits add to the core, besides those that all drafts have."""
 
 from bot.features.agents.claims.full_texts import FULL_TEXT_READERS
 from bot.features.agents.proposals import facts, texts

@@ -1,4 +1,4 @@
-"""Registers the commands, facts, tables, rules and workers of awareness with the core."""
+"""Registers the commands, tables, rules and workers of awareness with the core."""
 
 from bot.features.oversight.awareness.commands import COMMAND_HANDLERS, COMMAND_SPECS
 from bot.features.oversight.awareness.digest import DigestWriter, decide_digest

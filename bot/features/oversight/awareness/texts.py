@@ -1,4 +1,4 @@
-"""Renders the awareness feature's replies, its weekly digest, and its descriptions for `ecos why`."""
+"""Renders the awareness feature's replies and its weekly digest."""
 
 from bot.basics.vocabulary import Instant, IssueId
 from bot.features.oversight.awareness.period.thread import PreparedStatus, prepare_status, render_status_in_thread

@@ -1,4 +1,4 @@
-"""Declares the commands, rules, folds, writes and workers that the drafts feature adds to the core."""
+"""Declares the commands, tables, rules, writes and workers that the drafts feature adds to the core."""
 
 from bot.features.plans.drafts import proposal_editing, proposal_notes
 from bot.features.plans.drafts.commands import COMMAND_SPECS

@@ -95,8 +95,7 @@ class MirrorLink(DesiredStateAction):
             graph.record_mirror_outcome(branch, self.link, ended.end, index, ended.refusal)
 
     def fold_refusal(self, branch: State, reason: str, index: Index) -> None:
-        """Record that GitHub refused a ``MirrorLink`` action, unless the action was to remove a relation that ecos
-        made.
+        """Record that GitHub refused this action, unless it was to remove a relation that ecos made.
 
         A relation that GitHub refuses to make does not exist there, but one that it refuses to remove still does.
         """

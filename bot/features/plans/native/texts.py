@@ -1,6 +1,4 @@
-"""The texts about native relations: descriptions for `ecos why`, a line of the proposal, and the reply to
-`/ecos undo`.
-"""
+"""The texts about native relations: a line of the proposal, and the reply to `/ecos undo`."""
 
 from bot.basics.vocabulary import Relation
 from bot.features.plans.native.mirror_rules import would_mirror_if_adopted

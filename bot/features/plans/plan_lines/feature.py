@@ -1,4 +1,4 @@
-"""Declares the rules, folds, writes and workers that edits of a plan's lines add to the core."""
+"""Declares the table, rules, write and workers that edits of a plan's lines add to the core."""
 
 from bot.features.plans.drafts.purposes import PURPOSES, ApprovalEffect, PurposeDefinition
 from bot.features.plans.drafts.stamps import has_cited_item_changed

@@ -1,4 +1,4 @@
-"""Renders what ecos says about edits of a plan's lines, in threads and in `ecos why`."""
+"""Renders what ecos says in threads about edits of a plan's lines."""
 
 from collections.abc import Iterator
 

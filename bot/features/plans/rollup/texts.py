@@ -1,4 +1,4 @@
-"""The wording of a roll-up, and how `ecos why` describes the result of pinning it."""
+"""The wording of a roll-up."""
 
 from bot.text.templates import MessageTemplates
 

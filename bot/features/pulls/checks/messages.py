@@ -1,4 +1,4 @@
-"""Defines the replies to ``/ecos waive`` and ``/ecos unwaive``, and how `ecos why` describes the facts about checks."""
+"""Defines the replies to ``/ecos waive`` and ``/ecos unwaive``."""
 
 from bot.features.pulls.checks.rendering import TEXTS
 from bot.orchestrator.say.audience import Audience

@@ -1,4 +1,4 @@
-"""Words the stages and halts of a merge for every view, and its log entries for `ecos why`."""
+"""Words the stages and halts of a merge for every view."""
 
 from collections.abc import Callable, Iterable
 

@@ -1,4 +1,4 @@
-"""Registers the commands, facts, tables and rules of adoption with the core."""
+"""Registers the commands, tables and rules of adoption with the core."""
 
 from bot.features.upkeep.adoption.commands import ADOPTION_REVERSAL, COMMAND_HANDLERS, COMMAND_SPECS
 from bot.features.upkeep.adoption.facts import ADOPTED, ADOPTION_THREADS

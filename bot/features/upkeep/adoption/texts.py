@@ -1,4 +1,4 @@
-"""Renders the replies to ``/ecos adopt``, and describes the log entries of adoption for `ecos why`."""
+"""Renders the replies to ``/ecos adopt``."""
 
 from typing import ClassVar
 

@@ -1,4 +1,4 @@
-"""What ecos says about mutes: the replies to the commands, and the descriptions for `ecos why`."""
+"""The replies to the commands about mutes."""
 
 from bot.basics.vocabulary import FOREVER, Instant
 from bot.orchestrator.say.audience import Audience

@@ -1,4 +1,4 @@
-"""The comment that announces a take-over, and the descriptions of this feature's log entries for `ecos why`."""
+"""The comment that announces a take-over."""
 
 from bot.orchestrator.say.audience import Audience
 from bot.record.kind import kind

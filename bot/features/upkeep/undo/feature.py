@@ -1,4 +1,4 @@
-"""Registers the undo feature's command, its handler and its message renderer with the core."""
+"""Registers the undo feature's command and its handler with the core."""
 
 from bot.features.upkeep.undo.commands import COMMAND_HANDLERS, COMMAND_SPECS
 from bot.orchestrator.feature import Feature

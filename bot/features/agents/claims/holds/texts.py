@@ -1,4 +1,4 @@
-"""Renders the comments that ecos posts for an agent, and the descriptions of holds for `ecos why`."""
+"""Renders the comments that ecos posts for an agent."""
 
 from bot.basics.vocabulary import IssueId, TextId
 from bot.features.agents.claims import hold_facts as facts

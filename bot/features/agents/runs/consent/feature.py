@@ -1,4 +1,4 @@
-"""Registers the facts, tables and rules of consent with the core."""
+"""Registers the tables and rules of consent with the core."""
 
 from bot.features.agents.runs.consent import rules
 from bot.orchestrator.feature import Feature
