@@ -23,7 +23,7 @@ from benchmarks.harness.waiting import measure_waiting
 from benchmarks.inputs import sandbox
 from benchmarks.inputs.delivery import Template, template
 from benchmarks.servers.backlog import REPOSITORIES, ready
-from bot.app.wiring import open_ledger
+from bot.app.adapters import open_ledger
 from bot.basics.vocabulary import RepoName
 from bot.config.folder import get_operator_token_path
 from bot.config.settings import read_settings

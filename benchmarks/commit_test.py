@@ -12,7 +12,7 @@ from benchmarks.harness.report import Rows
 from benchmarks.harness.size import Size
 from benchmarks.push_check import REPO, LocalPulls, run_git
 from bot.lab.git_hosting.repositories import plain_environment
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
@@ -24,7 +24,7 @@ from bot.runner.parts import RunnerParts
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.wording import explain_failed_run
 from bot.runner_api.operations import SIBLINGS
-from bot.runner_api.runs import SiblingRepositories
+from bot.runner_api.siblings import SiblingRepositories
 from bot.toolchains.project_command import place_in_root
 
 REPOSITORY = "acme/app"

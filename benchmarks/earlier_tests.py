@@ -17,7 +17,7 @@ from tempfile import TemporaryDirectory
 
 from benchmarks.commit_test import REPOSITORY, build_tester
 from benchmarks.push_check import REPO, run_git
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.folder import Folder
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.github.remote import RemoteRepository

@@ -22,8 +22,8 @@ from bot.basics.vocabulary import RepoName
 from bot.config.document import read_document
 from bot.github.port import Call, GitHubAnswer
 from bot.runner.agents.launch import format_command
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.profile_keys import parse_repositories
-from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.agents.usable_programs import is_program_usable
 from bot.runner.folder import Folder
 from bot.runner.git.diff import SUBMODULE_MODE, read_blob_contents

@@ -26,7 +26,7 @@ from benchmarks.harness.report import Measures, Rows
 from benchmarks.harness.size import Size
 from benchmarks.inputs import instant_agent
 from benchmarks.push_check import run_git
-from bot.app.wiring import ReplicaTimeouts
+from bot.app.adapters import ReplicaTimeouts
 from bot.basics.vocabulary import RepoId, RepoName
 from bot.features.plans.drafts.table import list_open_drafts
 from bot.features.pulls.merging.guards.check_guard import CHECKS_GRACE_PERIOD

@@ -14,7 +14,7 @@ from types import SimpleNamespace
 import uvicorn.server
 
 from bot.app import lifecycle
-from bot.app.wiring import ReplicaTimeouts
+from bot.app.adapters import ReplicaTimeouts
 from bot.basics.vocabulary import Duration
 from bot.cli.client import awake
 from bot.features.pulls.merging.guards import check_guard

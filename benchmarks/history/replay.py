@@ -15,7 +15,7 @@ from benchmarks.history.mutations import apply_mutation
 from benchmarks.history.rows import FAILED, STOPPED, WAITS, Row
 from benchmarks.inputs import patching_agent
 from benchmarks.push_check import run_git
-from bot.app.wiring import ReplicaTimeouts
+from bot.app.adapters import ReplicaTimeouts
 from bot.basics.vocabulary import RepoName
 from bot.findings.kinds import FindingKind, Verdict
 from bot.lab.demo.run import Variant

@@ -9,8 +9,8 @@ from pathlib import Path
 import structlog
 
 from benchmarks.servers.run import until_told
+from bot.app.adapters import ReplicaTimeouts
 from bot.app.lifecycle import run_replica
-from bot.app.wiring import ReplicaTimeouts
 from bot.basics.vocabulary import Duration
 from bot.config.group import read_group_file
 from bot.config.settings import read_settings

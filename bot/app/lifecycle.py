@@ -11,7 +11,8 @@ from pathlib import Path
 
 from bot.api.server import HttpServer, get_socket_url, open_listening_socket
 from bot.api.shared_socket import SharedSocket
-from bot.app.wiring import Bot, OpenedResources, ReplicaAdapters, ReplicaTimeouts
+from bot.app.adapters import ReplicaAdapters, ReplicaTimeouts
+from bot.app.wiring import Bot, OpenedResources
 from bot.cluster.group import policy
 from bot.config.dashboard import derive_dashboard_key, format_sign_in_url
 from bot.config.folder import (

@@ -8,11 +8,8 @@ import sys
 from collections.abc import Callable
 from copy import replace
 from functools import partial
-from pathlib import Path
-from socket import socket
 
 import apsw
-from msgspec import field
 from prometheus_client import CollectorRegistry
 from starlette.applications import Starlette
 from starlette.routing import Route, WebSocketRoute
@@ -27,6 +24,7 @@ from bot.api.operation import HandlerParts
 from bot.api.operator import OperatorEndpoint, dispatch_operator_request
 from bot.api.routes import WebhookRouter, build_messaging_routes, build_operator_routes
 from bot.api.rpc.version_guard import VersionGuard
+from bot.app.adapters import ReplicaAdapters, ReplicaTimeouts
 from bot.app.operations import MESSAGING_OPERATIONS, OPERATIONS, OPERATOR_OPERATIONS, TOOLS
 from bot.basics.errors import Misconfigured
 from bot.basics.record import Record
@@ -66,7 +64,6 @@ from bot.features.oversight.preflight.tools.thread_checks import ThreadChecks
 from bot.features.plans.drafts.research.shell import PaperServices
 from bot.github.app_auth import AppAuth, UserAuth, load_private_key
 from bot.github.client import HttpGitHub
-from bot.github.limits import RateLimits as GitHubLimits
 from bot.github.own.attribution import AuthorRewriter
 from bot.github.own.authorship import AuthorshipResolver
 from bot.github.own.journal import RECOVERY_ADVICE, SCHEMA, OwnWriteJournal
@@ -81,7 +78,6 @@ from bot.log.schema import describe_read_error
 from bot.log.solo import SoloLog
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.bus.port import Bus
-from bot.messaging.bus.queue import QueueLimits
 from bot.messaging.database import LazyDatabase
 from bot.messaging.jobs.crews import QueuedCrews, build_crew_performer
 from bot.messaging.jobs.pages import QueuedPages
@@ -89,77 +85,21 @@ from bot.messaging.jobs.worker import JobPerformer
 from bot.messaging.service import MessagingDependencies, MessagingService
 from bot.messaging.tokens import build_token_import
 from bot.orchestrator.inputs.name_lookup import list_ecosystem_owners
-from bot.orchestrator.runtime.limits import SLOW_POLLING, PollingSettings
 from bot.orchestrator.runtime.limits import ReplicaLimits as LoopLimits
 from bot.orchestrator.runtime.paper_library import PaperLibrary
 from bot.orchestrator.runtime.ports import Ports
 from bot.orchestrator.runtime.recovery import refuse_newer_ledger
 from bot.orchestrator.why.bot_report import BotReport, PollingReport
-from bot.record import codec
 from bot.record.payload import Payload
 from bot.record.plain import to_plain
-from bot.replica.assembly import DEDUPLICATED_KINDS, App, LeaderDuty, Replica
+from bot.replica.assembly import App, LeaderDuty, Replica
 from bot.state.model import State
 from bot.system.checked_clock import TOLERANCE_MS, CheckedClock
-from bot.system.clock import monotonic_clock_ms, wall_clock
+from bot.system.clock import wall_clock
 from bot.system.garbage_collector import pause_garbage_collector
 from bot.system.sleeps import Sleep, save_sleep
 from bot.system.supervisor import TaskSupervisor
-from bot.webhooks.endpoint import WebhookSettings
 from bot.webhooks.metrics import RequestMetrics
-
-type _LazyPbftTimeouts = PbftTimeouts
-"""A dataclass evaluates the types of its fields, which would load PBFT. An alias is evaluated late."""
-
-
-class ReplicaTimeouts(Record):
-    """The time limits and rates of a replica.
-
-    The defaults suit GitHub. A demo needs others, since it shares a faster clock with its sandbox.
-    """
-
-    client_timeout: float = 10.0
-    hook: Callable[[int, tuple[bytes, ...]], WebhookSettings] = WebhookSettings
-    """Builds the settings of the webhook endpoint, which include its time limits."""
-    github: GitHubLimits = field(default_factory=GitHubLimits)
-    loop: LoopLimits = field(default_factory=LoopLimits)
-    polling: PollingSettings = PollingSettings()
-    slow_polling: PollingSettings | None = SLOW_POLLING
-    jobs: QueueLimits = QueueLimits()
-    pbft: _LazyPbftTimeouts | None = None
-    """None stands for the defaults."""
-
-
-def open_ledger(path: Path, vfs: str | None = None) -> Ledger:
-    """Open the ledger file at ``path``.
-
-    ``vfs`` is the name of another SQLite VFS, with which tests simulate a disk.
-    """
-    return Ledger(path, DEDUPLICATED_KINDS, vfs, erases=codec.list_erased_texts)
-
-
-class ReplicaAdapters(Record):
-    """The parts of a replica that tests can replace: the clock, the ledger, and wrappers around the log and GitHub."""
-
-    now: Callable[[], Instant] = wall_clock
-    ledger: Callable[[Path], Ledger] = open_ledger
-    agreement: Callable[[ConsensusLog], ConsensusLog] = lambda real: real
-    github: Callable[[GitHub], GitHub] = lambda real: real
-    dashboard: socket | None = None
-    """A dashboard socket that is already listening, shared by all group members on this machine."""
-    steady: Callable[[], int] | None = monotonic_clock_ms
-    """The monotonic clock against which ``now`` is checked.
-
-    It is None if GitHub runs on ``now`` too, as in the demo. That clock jumps on purpose, and is not checked.
-    """
-
-    def build_checked_clock(self, ledger: Ledger) -> CheckedClock | None:
-        """Return a clock that checks ``now`` against the monotonic clock and the ledger, or None if it is not
-        checked.
-        """
-        if self.steady is None:
-            return None
-        return CheckedClock(self.now, self.steady, lambda: ledger.get_head().recorded_at)
 
 
 class OpenedResources(Record):

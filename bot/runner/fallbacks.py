@@ -8,7 +8,7 @@ from copy import replace
 from msgspec import structs
 
 from bot.basics.errors import Misconfigured, OperationFailed, UserMistake
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.connection import retry_until_answered
 from bot.runner.jobs.offered_profiles import read_limits
 from bot.runner.parts import RunnerParts

@@ -2,7 +2,7 @@
 
 from msgspec import structs
 
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.github.pushes import TokenAccount
 from bot.runner.parts import RunnerParts
 from bot.runner_api import runs

@@ -10,7 +10,7 @@ from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
 from bot.record.proof import UnpublishedChange
 from bot.runner.agents import known_secrets, launch
 from bot.runner.agents.local_sources import read_local_files
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.agents.summary import SummaryStore
 from bot.runner.connection import BotConnection

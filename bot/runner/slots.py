@@ -12,7 +12,7 @@ from copy import replace
 from bot.basics.errors import OperationFailed, Outage
 from bot.record.clients import NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.runner.agents.dollar_warning import build_dollar_limit_warning
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.attempt.claim import CLAIM_LIFETIME_SECONDS
 from bot.runner.attempt.executor import AttemptExecutor
 from bot.runner.blame.base_watch import BaseBranchWatcher
@@ -33,6 +33,7 @@ from bot.runner_api import runs
 from bot.runner_api.consent import advise_naming
 from bot.runner_api.jobs import OfferedProfile, TakeJob, WaitingJob
 from bot.runner_api.operations import LIST, NEXT
+from bot.runner_api.run_listing import List
 from bot.system.tasks import cancel_and_wait, wait_for
 
 LONG_POLL_SECONDS = 10
@@ -376,7 +377,7 @@ class AgentRunner:
     async def _run_housekeeping(self) -> None:
         """Reopen the slots that still have attempts from before the runner's restart, then clean up regularly."""
         try:
-            listing = await self._parts.bot.call_with_retry(LIST, runs.List())
+            listing = await self._parts.bot.call_with_retry(LIST, List())
         except OperationFailed as failure:
             self._report_notice(
                 f"The runner cannot look for attempts from before its restart, since {str(failure).rstrip('.')}. "
@@ -418,7 +419,7 @@ class AgentRunner:
             return
         profile = self._parts.profile
         with suppress(Outage):  # The first attempt warns then.
-            rows = (await self._parts.bot.call(LIST, runs.List())).profiles
+            rows = (await self._parts.bot.call(LIST, List())).profiles
             minutes = next((row.limits.minutes for row in rows if row.name == profile.name), None)
             self._warn_of_dollar_limit(profile, minutes and 60 * minutes)
 

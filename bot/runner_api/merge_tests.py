@@ -16,7 +16,7 @@ from bot.runner_api.pins import (
     UncheckedCommands,
 )
 from bot.runner_api.pull_job import PullJob
-from bot.runner_api.runs import SiblingRepository
+from bot.runner_api.siblings import SiblingRepository
 
 MAX_NAMED_FAILURES = 5
 

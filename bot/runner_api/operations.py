@@ -8,21 +8,23 @@ from bot.api.operation import CallerRight, Operation, OperationEffect, Tool
 from bot.messaging.jsonrpc import Nothing
 from bot.runner_api import agent_tools, consent, jobs, pins, reviews, runs
 from bot.runner_api.repository_names import RepositoryNames
+from bot.runner_api.run_listing import List, ProfileRow, RunListing, Set
+from bot.runner_api.siblings import ListSiblings, SiblingRepositories
 
 READS = OperationEffect.READS
 IDEMPOTENT = OperationEffect.IDEMPOTENT
 RUNNER = CallerRight.RUNNER
 
 ENROLL = Operation("runs.enroll", runs.Enroll, str, effect=IDEMPOTENT)
-SET = Operation("runs.set", runs.Set, runs.ProfileRow, effect=IDEMPOTENT, right=RUNNER)
-LIST = Operation("runs.list", runs.List, runs.RunListing, effect=READS, right=RUNNER)
+SET = Operation("runs.set", Set, ProfileRow, effect=IDEMPOTENT, right=RUNNER)
+LIST = Operation("runs.list", List, RunListing, effect=READS, right=RUNNER)
 NEXT = Operation("runs.next", runs.Next, runs.NextResult, effect=IDEMPOTENT, right=RUNNER)
 BEAT = Operation("runs.beat", runs.Beat, runs.BeatResult, effect=IDEMPOTENT, right=RUNNER)
 APPEND_TRANSCRIPT = Operation("runs.append_transcript", runs.AppendTranscript, bool, effect=IDEMPOTENT, right=RUNNER)
 END = Operation("runs.end", runs.End, runs.EndResult, effect=IDEMPOTENT, right=RUNNER)
 BASE = Operation("runs.base", runs.BaseReport, bool, effect=IDEMPOTENT, right=RUNNER)
 REPORT_RATE_LIMIT = Operation("runs.report_rate_limit", runs.ReportRateLimit, bool, effect=IDEMPOTENT, right=RUNNER)
-SIBLINGS = Operation("runs.siblings", runs.ListSiblings, runs.SiblingRepositories, effect=READS, right=RUNNER)
+SIBLINGS = Operation("runs.siblings", ListSiblings, SiblingRepositories, effect=READS, right=RUNNER)
 PRIVATE_DEPENDENCIES = Operation(
     "runs.private_dependencies",
     pins.ListPrivateDependencies,

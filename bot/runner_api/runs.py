@@ -21,7 +21,6 @@ MAX_SLOTS = 50
 MAX_ATTEMPTS_GIVEN_BACK = 100
 JOINT_BRANCH_PREFIX = "ecos/plan-"
 """How the name of the shared branch of a plan begins."""
-MAX_NAMED_SIBLINGS = 50
 MAX_CONTEXT_CHARS = 40_000
 """The maximum number of characters of context in an agent's prompt."""
 MAX_OUTPUT_CHARS = 6_000
@@ -48,16 +47,6 @@ HOLD_REASON_TEXTS = {
     "stopped": "a person stopped it",
 }
 """The wording of each reason for which an agent run waits for a person."""
-_PAUSE_MESSAGES: dict[str, str] = {
-    AgentAttemptEnding.AGENT_FAILED: (
-        "{name} is paused, since it fails even on a trivial task. Check its model, gateway and key."
-    ),
-    AgentAttemptEnding.SIGN_IN: (
-        "{name} is not signed in, or its key was refused. `ecos run check {name}` shows the error."
-    ),
-    AgentAttemptEnding.QUOTA: "{name} has used up its quota, and is paused.",
-    AgentAttemptEnding.SIGNING: "A commit of {name} could not be signed. Unlock your signing key.",
-}
 
 RunnerName = Annotated[str, Meta(pattern=r"\A[A-Za-z0-9][A-Za-z0-9_.-]{0,35}\Z")]
 Count = Annotated[int, Meta(ge=0, le=1_000_000)]
@@ -113,45 +102,6 @@ class ProfileLimits(Struct, frozen=True, forbid_unknown_fields=True):
 
 class Enroll(Arguments, frozen=True):
     profile: ProfileName
-
-
-class IsPlan(Arguments, frozen=True):
-    item: Item
-
-
-class Inspect(Arguments, frozen=True):
-    """Show the open issues of an issue or a plan, and what each lacks before an agent may take it."""
-
-    item: Item
-    """An issue or a plan."""
-
-
-class UnapprovedText(Struct, frozen=True):
-    """The description of an issue that nobody with triage rights wrote or approved."""
-
-    author: str
-    body: str
-    digest: str
-    """Identifies this version of the description, together with the issue's title."""
-
-
-class InspectedIssue(Struct, frozen=True, kw_only=True):
-    """An open issue, and what it lacks before an agent may take it."""
-
-    item: str
-    title: str
-    text_digest: str
-    """Identifies the issue's text as ecos knows it."""
-    lacks_label: bool
-    unapproved: UnapprovedText | None
-
-
-class InspectionResult(Struct, frozen=True):
-    """The result of inspecting an issue or a plan before a run: the open issues, and what each of them lacks."""
-
-    label: str | None
-    """The label that the policy requires on issues for agents, if any."""
-    issues: tuple[InspectedIssue, ...]
 
 
 class Request(Arguments, frozen=True):
@@ -502,39 +452,6 @@ class End(Arguments, frozen=True, omit_defaults=True):
     """With a script's ending ``foreign-commits``, the newest commit of the branch that has them."""
 
 
-class ListSiblings(Arguments, frozen=True):
-    """List the other repositories that a workspace of ``repository`` needs beside it."""
-
-    profile: ProfileName
-    repository: Annotated[str, Meta(max_length=200)]
-    issues: Annotated[tuple[Annotated[int, Meta(ge=0, le=2**31)], ...], Meta(max_length=2_000)] = ()
-    """The numbers of the issues whose work is tested. Empty means all that have run."""
-    named: Annotated[tuple[Annotated[str, Meta(max_length=200)], ...], Meta(max_length=MAX_NAMED_SIBLINGS)] = ()
-    """The siblings that the profile names."""
-
-
-class SiblingRepository(Struct, frozen=True):
-    """Another repository whose code the tests of an issue's work may use."""
-
-    repository: str
-    id: int
-    """GitHub's id of the repository."""
-    branch: str = ""
-    """The plan's branch in that repository, or empty for the base."""
-    pull_requests: tuple[int, ...] = ()
-    """The pull requests there that the work builds on: that of ``branch``, and the merged ones of its blockers."""
-    stand_ins: tuple[int, ...] = ()
-    """The ids of the other siblings whose pins the pull request of ``branch`` has yet to move."""
-
-
-class SiblingRepositories(Struct, frozen=True):
-    """The bot's answer about which other repositories the tests of an issue's work may use."""
-
-    allowed: tuple[SiblingRepository, ...] = ()
-    withheld: tuple[str, ...] = ()
-    """The repositories that are unknown, or whose code the readers of the work may not see."""
-
-
 class BaseReport(Arguments, frozen=True):
     """The runner has tried the base of a waiting repository. ``failure`` is ``None`` if set-up and tests passed."""
 
@@ -558,105 +475,3 @@ class EndResult(Struct, frozen=True):
     """Whether the issue now waits for a person."""
     assumed_dollars: float = 0
     """The amount that the attempt was charged because its agent reported no cost."""
-
-
-class List(Arguments, frozen=True):
-    """List the runs."""
-
-    workspaces: Annotated[tuple[Item, ...], Meta(max_length=2_000)] = ()
-    """The issues of which the runner wants to know whether they have ended."""
-
-
-class RunRow(Struct, frozen=True, kw_only=True, rename={"repairs": "turns"}):
-    """The entry for the agent run of one issue in the list of runs."""
-
-    item: str
-    profile: str
-    slot: str | None
-    """The slot in which an attempt is running now, if any."""
-    attempts: int
-    repairs: int
-    seconds: float
-    dollars: float
-    ending: AgentAttemptEnding | None
-    """How the last attempt ended."""
-    needs: str | None
-    """The reason why the run waits for a person, if it does."""
-    pull_request: str | None
-    assumed_dollars: float = 0
-    """The part of ``dollars`` that was charged for attempts whose agent reported no cost."""
-    review_seconds: float = 0
-    """The part of ``seconds`` that reviews have used."""
-    review_dollars: float = 0
-    """The part of ``dollars`` that reviews have used."""
-    activity: Activity | None = None
-    """What the program of the running attempt is doing now."""
-
-
-class ProfileRow(Struct, frozen=True, kw_only=True):
-    """The entry for one runner profile in the list of runs, with its limits and what it has used today."""
-
-    name: str
-    limits: ProfileLimits
-    """The limits that are in force."""
-    running: int
-    paused: str | None
-    """The reason why the profile is paused, if it is."""
-    paused_until: str | None
-    attempts: int
-    """The number of attempts today (UTC)."""
-    seconds: float
-    """The time used today (UTC)."""
-    dollars: float
-    """The money used today (UTC)."""
-    is_asking: bool
-    """Whether a runner of this profile is asking for work."""
-    reached_daily_limit: str | None = None
-    """The name of the daily limit that keeps the profile idle until tomorrow (UTC), if one does."""
-    assumed_dollars: float = 0
-    """The part of ``dollars`` that was charged for attempts whose agent reported no cost."""
-    obstacle: str = ""
-    """The sentences that say which pause or fault holds up the profile's work, if one does."""
-    is_planning: bool = False
-    """Whether its agent plans a split now."""
-    reviewing: int = 0
-    """The number of reviews that its agent does now."""
-    review_seconds: float = 0
-    """The part of ``seconds`` that reviews have used."""
-    review_dollars: float = 0
-    """The part of ``dollars`` that reviews have used."""
-    has_token: bool = False
-    """Whether ``name`` is the agent of a token, whose runner's profile may have any name."""
-    refusal: str = ""
-    """What to upgrade, if its last runner was refused for its version."""
-
-
-class RunListing(Struct, frozen=True):
-    """The list of runner profiles and agent runs."""
-
-    profiles: tuple[ProfileRow, ...]
-    runs: tuple[RunRow, ...]
-    """The agent runs of open issues."""
-    ended: tuple[str, ...]
-    """Those of the request's ``workspaces`` whose issue is closed or gone."""
-    can_go_on: bool
-    """Whether a run or a merge can make progress without a person."""
-
-
-class Set(Arguments, frozen=True):
-    """``limits`` override those of the profile's file, until ``unset`` names them. A pause stops running agents."""
-
-    profile: ProfileName
-    limits: ProfileLimits = ProfileLimits()
-    unset: tuple[LimitName, ...] = ()
-    paused: bool | None = None
-
-
-def explain_automatic_pause(name: str, cause: str, until: str) -> str:
-    """Return the sentences that say why ecos has paused the profile ``name``, and how to end the pause.
-
-    ``until`` is a timestamp.
-    """
-    template = _PAUSE_MESSAGES.get(cause, "{name} is paused ({cause}).")
-    explanation = template.format(name=name, cause=cause)
-    return f"{explanation} The next try is at {until[:19]}Z; `ecos run resume {name}` tries now."

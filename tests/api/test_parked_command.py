@@ -9,7 +9,7 @@ from bot.api.handlers import OperatorHandlers
 from bot.basics.errors import UserMistake
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.orchestrator.decide import decision_worker
-from bot.runner_api import runs
+from bot.runner_api.run_listing import Set
 from bot.state.views import list_parked_causes
 from tests.features.agents.runs.run_harness import PROFILE, RunHarness
 
@@ -30,7 +30,7 @@ def test_parked_command_is_answered_with_the_reason_and_what_to_do(monkeypatch):
 def test_parked_call_of_an_operation_is_answered_like_a_parked_command(monkeypatch):
     harness = RunHarness()
     monkeypatch.setattr(decision_worker, "MAX_ENTRY_BYTES", 100)
-    call = harness.request(OPERATOR_GRANT, runs.Set(PROFILE, paused=True))
+    call = harness.request(OPERATOR_GRANT, Set(PROFILE, paused=True))
 
     with pytest.raises(UserMistake, match="did nothing and has parked it") as raised:
         harness.run(asyncio.wait_for(call, 60))

@@ -32,7 +32,8 @@ from bot.record.clients import ApiTokenGrant
 from bot.record.policy import Agent, AgentRules
 from bot.runner_api.agent_tools import Ask, Context, Discovered
 from bot.runner_api.pins import ListPrivateDependencies
-from bot.runner_api.runs import List, ListSiblings
+from bot.runner_api.run_listing import List
+from bot.runner_api.siblings import ListSiblings
 from bot.state.feature_tables.agents import AGENTS
 from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason, Run
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, Claim, ClaimHolder

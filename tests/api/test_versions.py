@@ -22,7 +22,7 @@ from bot.messaging.jsonrpc import Nothing
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import ApiTokenGrant
 from bot.runner_api.operations import BASE_BRANCHES, LIST
-from bot.runner_api.runs import List
+from bot.runner_api.run_listing import List
 
 pytestmark = pytest.mark.anyio
 

@@ -7,8 +7,8 @@ from copy import replace
 from dataclasses import dataclass
 from pathlib import Path
 
+from bot.app.adapters import ReplicaTimeouts
 from bot.app.lifecycle import Running, run_replica
-from bot.app.wiring import ReplicaTimeouts
 from bot.basics.vocabulary import DAY, RepoName
 from bot.config.research import build_sandbox_research_settings
 from bot.config.settings import Settings, read_settings

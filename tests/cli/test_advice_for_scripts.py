@@ -5,6 +5,7 @@ from types import SimpleNamespace
 import pytest
 
 from bot.runner_api import runs
+from bot.runner_api.run_listing import ProfileRow
 
 pytestmark = pytest.mark.slow
 
@@ -12,7 +13,7 @@ pytestmark = pytest.mark.slow
 @pytest.mark.parametrize(("profile", "is_script"), [("ecos-copy", True), ("kilo", False)])
 def test_run_status_says_that_ecos_up_starts_an_idle_script(profile, is_script, ecos, monkeypatch):
     usage = {"running": 0, "attempts": 1, "seconds": 0, "dollars": 0, "paused": None, "paused_until": None}
-    row = runs.ProfileRow(name=profile, limits=runs.ProfileLimits(), is_asking=False, **usage)
+    row = ProfileRow(name=profile, limits=runs.ProfileLimits(), is_asking=False, **usage)
     monkeypatch.setattr("bot.cli.client.remote.call_operation", lambda *_: SimpleNamespace(profiles=[row], runs=[]))
 
     printed = ecos("run", "status").out

@@ -12,7 +12,7 @@ from bot.cli.main import main
 from bot.cli.terminal import Terminal
 from bot.config.installation import add_installation_to_environment, find_installation, remember_installation
 from bot.runner.agents.launch import LaunchSpec
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.folder import Folder
 from bot.system.private_files import write_private_file
 

@@ -9,7 +9,7 @@ import pytest
 
 from bot.basics.vocabulary import OPERATOR, AttemptId, DeliveryId, InstallationId, Permission, UserId
 from bot.cli.client.ledger import LedgerView
-from bot.cli.plans.status import _render_overview
+from bot.cli.plans.status_overview import _render_overview
 from bot.log.memory import MemoryHistory
 from bot.log.reader import LedgerReader
 from bot.record import codec
@@ -330,7 +330,7 @@ def test_status_lists_missing_webhooks_and_suspended_installations() -> None:
 
 
 def test_status_on_a_terminal_begins_without_internal_figures(ecos: Ecos, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("bot.cli.plans.status.is_stdout_terminal", lambda: True)
+    monkeypatch.setattr("bot.cli.plans.status_overview.is_stdout_terminal", lambda: True)
 
     summary, everything = ecos("status").out, ecos("status", "--all").out
 

@@ -11,7 +11,7 @@ import httpx2
 import pytest
 
 from bot.cli.client.ledger import LedgerView
-from bot.cli.plans.status import _build_overview_json
+from bot.cli.plans.status_overview import build_overview_json
 from bot.lab.demo.run import demo_run
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
@@ -186,7 +186,7 @@ def test_status_json_gives_reference_and_title_of_items_in_dependency_cycle() ->
     harness.comment("anna", "WAZAA#29", "/ecos link FLUENCE#20 as depends-on")
     harness.comment("anna", "FLUENCE#20", "/ecos link WAZAA#29 as depends-on")
     harness.run_until_idle()
-    ((circle,), *_) = (_build_overview_json(LedgerView(harness.history, harness.state), None)["circles"],)
+    ((circle,), *_) = (build_overview_json(LedgerView(harness.history, harness.state), None)["circles"],)
 
     told = [(item["ref"], item["title_words"]) for item in circle["path"]]
     plan, streams = ("gerivdb/WAZAA#29", "The plan"), ("gerivdb/FLUENCE#20", "Network protocols")

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import cast
 
-from bot.app.wiring import open_ledger
+from bot.app.adapters import open_ledger
 from bot.basics.vocabulary import Instant, ReplicaId
 from bot.cluster.pbft.engine import PbftEngine, PbftRunnerSettings, RequestCheck
 from bot.cluster.pbft.requests import to_pbft_replica_id

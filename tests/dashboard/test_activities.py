@@ -7,6 +7,7 @@ from bot.basics.vocabulary import RepoId
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
 from bot.runner_api.activity import Activity
+from bot.runner_api.run_listing import List
 from tests.dashboard.visitor import Visitor, sign_in_with_key
 from tests.features.agents.runs.jobs.harness import JobHarness
 from tests.features.agents.runs.run_harness import PROFILE, RunHarness
@@ -28,7 +29,7 @@ def test_pages_show_what_an_attempt_waits_for_until_it_ends(activity: Activity, 
     pages = "/", "/runs", f"/runs/gerivdb/WAZAA/{job.number}"
     harness.ask(runs.Beat(PROFILE, job.token, 1, activity=activity))
     assert all(words in anna.html(page) for page in pages)
-    assert [row.activity for row in harness.ask(runs.List()).runs] == [activity]
+    assert [row.activity for row in harness.ask(List()).runs] == [activity]
     harness.end(job, AgentAttemptEnding.TESTS_FAILED)
     assert not any(words in anna.html(page) for page in pages)
 

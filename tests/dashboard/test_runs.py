@@ -16,6 +16,7 @@ from bot.record.inbound import DashboardCommandSubmitted
 from bot.record.policy import Agent
 from bot.runner_api import agent_tools as tools
 from bot.runner_api import runs
+from bot.runner_api.run_listing import Set
 from bot.state.feature_tables.holds import find_open_question
 from tests.dashboard.visitor import SETTINGS, URL, Visitor, build_dashboard_parts, parse_form_fields, sign_in_with_key
 from tests.features.agents.claims.harness import AgentHarness
@@ -267,7 +268,7 @@ def test_writer_sees_profiles_of_own_repositories_when_the_newest_run_is_elsewhe
     harness = RunHarness(policy=replace(build_test_policy(), agents=team))
     harness.act(acts.SetRole("anna", other, "rita", Permission.WRITE))
     harness.job()
-    harness.ask(runs.Set("ada", runs.ProfileLimits(slots=2)))
+    harness.ask(Set("ada", runs.ProfileLimits(slots=2)))
     assert [profile["name"] for profile in Visitor(harness, "rita").json("/runs")["profiles"]] == ["ada"]
 
 

@@ -7,8 +7,8 @@ import asyncio
 import os
 import sys
 
+from bot.app.adapters import ReplicaTimeouts
 from bot.app.lifecycle import run_replica
-from bot.app.wiring import ReplicaTimeouts
 from bot.basics.vocabulary import Duration
 from bot.config.settings import read_settings
 from bot.github.limits import RateLimits as GitHubLimits

@@ -5,8 +5,8 @@ from contextlib import asynccontextmanager
 from copy import replace
 from dataclasses import dataclass
 
+from bot.app.adapters import ReplicaAdapters
 from bot.app.lifecycle import Running, run_replica
-from bot.app.wiring import ReplicaAdapters
 from bot.basics.vocabulary import DAY, Instant
 from bot.system.clock import wall_clock
 from tests.cli.living import LONG_TIMEOUTS, LiveSandbox

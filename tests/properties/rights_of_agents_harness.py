@@ -30,6 +30,7 @@ from bot.record.policy import Agent
 from bot.runner_api import agent_tools as tools
 from bot.runner_api import runs
 from bot.runner_api.operations import BEAT, END, LIST, NEXT, SET
+from bot.runner_api.run_listing import List, Set
 from tests.features.agents.claims.harness import AGENT_REPOS, MINUTE, AgentHarness, find_operation
 from tests.replica.harness import build_test_policy, parse_issue_name
 from tests.replica.virtual import SimulationSettings
@@ -190,8 +191,8 @@ class World:
         if job := getattr(self.operate(NEXT, asked), "job", None):
             self.operate(BEAT, runs.Beat("eve", job.token, 1))
             self.operate(END, runs.End("eve", job.token, AgentAttemptEnding.CRASHED, 1))
-        self.operate(SET, runs.Set("insider", runs.ProfileLimits(daily_attempts=9)))
-        self.operate(LIST, runs.List((self.case.hidden, f"Crypt#{self.hidden.number}", CHORE)))
+        self.operate(SET, Set("insider", runs.ProfileLimits(daily_attempts=9)))
+        self.operate(LIST, List((self.case.hidden, f"Crypt#{self.hidden.number}", CHORE)))
 
     def offer_new_work(self) -> None:
         """In one world a hidden issue blocks it. The rounds seldom get there: they leave little to offer."""

@@ -17,7 +17,7 @@ from bot.cli.client import remote
 from bot.config.user_token import build_user_auth
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import PROFILE, REVIEWER, TOKEN, Lab, run_lab, shop
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.attempt.executor import AttemptExecutor
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder

@@ -15,6 +15,7 @@ from bot.runner.blame.base_watch import BaseBranchWatcher
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner_api import runs
 from bot.runner_api.operations import LIST, SET
+from bot.runner_api.run_listing import List, Set
 from tests.runner.attempts_harness import run_runner_cli
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
@@ -33,7 +34,7 @@ def record_start(machine):
 
 
 async def list_runs(machine):
-    listing = await machine.parts.bot.call(LIST, runs.List())
+    listing = await machine.parts.bot.call(LIST, List())
     return [(row.attempts, row.needs) for row in listing.runs]
 
 
@@ -69,7 +70,7 @@ async def test_work_that_an_outage_interrupted_is_kept_and_not_published(machine
     assert await machine.run_once(agent) == ["crashed", "agent-failed"]
     assert (machine.lab.pulls(), await list_runs(machine)) == ({}, [(0, None)])
 
-    await machine.parts.bot.call(SET, runs.Set(PROFILE, paused=False))
+    await machine.parts.bot.call(SET, Set(PROFILE, paused=False))
     assert await machine.run_once(f"[ -e half.txt ] && {WORK}") == ["pull-request"]
     assert "broke off" not in machine.lab.pulls()["shop/api#1"][0].body
 
@@ -114,7 +115,7 @@ async def test_issue_edit_is_shown_to_the_agent_again_after_an_outage_with_exit_
     machine.lab.act(acts.EditIssue(USER, API, 1, body="With an index."))
     assert await machine.run_once("echo Please retry later") == ["agent-failed"]
 
-    await machine.parts.bot.call(SET, runs.Set(PROFILE, paused=False))
+    await machine.parts.bot.call(SET, Set(PROFILE, paused=False))
     agent = f"grep -q 'The issue was edited' && {WORK}"
     assert await machine.run_once(agent) == ["pull-request"]
 
@@ -125,7 +126,7 @@ async def test_repair_that_only_merged_the_base_during_an_agent_outage_uses_no_t
     machine.lab.act(acts.WriteFile(USER, API, "news", "x"))
     machine.lab.comment("shop/api#2", "/ecos repair")
     assert await machine.run_once("echo Please retry later") == ["pull-request", "agent-failed"]
-    (run,) = (await machine.parts.bot.call(LIST, runs.List())).runs
+    (run,) = (await machine.parts.bot.call(LIST, List())).runs
     assert (run.repairs, run.needs) == (0, None)
 
 
@@ -144,7 +145,7 @@ async def test_retry_command_releases_failed_issues_but_not_manually_stopped_iss
 
 async def test_agent_outage_with_unknown_cost_is_charged_nothing(machine):
     assert await machine.run_once("exit 1", dollars=2) == ["agent-failed"]
-    assert (await machine.parts.bot.call(LIST, runs.List())).runs[0].dollars == 0
+    assert (await machine.parts.bot.call(LIST, List())).runs[0].dollars == 0
 
 
 async def test_failing_base_branch_halts_work_after_one_agent_run_until_a_commit_fixes_it(machine):

@@ -12,7 +12,7 @@ from bot.basics.errors import OperationFailed, Outage
 from bot.record.clients import AgentAttemptEnding as Ending
 from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.log import add_to_log
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.attempt import claim as claim_module
 from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.attempt.fingerprint_pages import HEARTBEATS_PER_REPETITION, FingerprintPages

@@ -15,6 +15,7 @@ from bot.lab.runs.lab import PROFILE, shop
 from bot.runner import slots
 from bot.runner_api import runs
 from bot.runner_api.operations import SET
+from bot.runner_api.run_listing import Set
 from bot.system.disk import BYTES_PER_MB
 from bot.system.tasks import cancel_and_wait
 from tests.runner.git.origin import FakeGitOrigin, publish_workspace, write_files
@@ -155,7 +156,7 @@ async def test_disk_that_fills_up_during_an_attempt_uses_up_no_attempt(
     assert await machine.run_once(filling_agent, test.format(free=free_mb), attempts=1) == [ending]
 
     free_mb.write_text("9000")
-    await machine.parts.bot.call(SET, runs.Set(PROFILE, paused=False))  # This ends the backoff.
+    await machine.parts.bot.call(SET, Set(PROFILE, paused=False))  # This ends the backoff.
 
     assert await machine.run_once(work, attempts=1) == ["pull-request"]
     assert starts.read_text().count("start") == agent_starts

@@ -17,8 +17,8 @@ from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import PROFILE
 from bot.runner import connection, meter
 from bot.runner.attempt import claim
-from bot.runner_api import runs
 from bot.runner_api.operations import LIST, SET
+from bot.runner_api.run_listing import List, Set
 from bot.system.tasks import wait_for
 from tests.runner.jobs.scenes import open_merge_test
 from tests.runner.machine import machine as machine
@@ -71,7 +71,7 @@ def list_reports_of_error(machine):
 
 
 async def resume(machine):
-    await machine.parts.bot.call(SET, runs.Set(PROFILE, paused=False))
+    await machine.parts.bot.call(SET, Set(PROFILE, paused=False))
 
 
 async def test_failed_heartbeat_before_a_push_pushes_nothing_and_keeps_the_work(machine):
@@ -102,7 +102,7 @@ async def test_attempt_whose_end_fails_frees_its_slot_and_gets_its_pull_request(
 
     (report,) = list_reports_of_error(machine)
     assert "That was not recorded" in report.detail
-    (run,) = (await machine.parts.bot.call(LIST, runs.List())).runs
+    (run,) = (await machine.parts.bot.call(LIST, List())).runs
     assert not run.slot
     assert len(machine.lab.pulls()[ISSUE]) == 1
 

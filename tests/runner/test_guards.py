@@ -18,6 +18,7 @@ from bot.runner.attempt.executor import AttemptExecutor
 from bot.runner.slots import AgentRunner
 from bot.runner_api import runs
 from bot.runner_api.operations import BEAT, LIST, SET
+from bot.runner_api.run_listing import List, Set
 from bot.system.tasks import cancel_and_wait
 from tests.runner.machine import RunnerMachine
 from tests.runner_calls import EVERYBODY
@@ -29,7 +30,7 @@ async def test_agent_gets_its_budget_and_is_charged_what_it_reports(machine: Run
     report = '{"type": "result", "total_cost_usd": 0.5}'
     attempt = await machine.claim_issue(f"case $0 in 2|2.0*) echo '{report}';; esac")
     await attempt.claim.end(await attempt.run())
-    assert (await machine.parts.bot.call(LIST, runs.List())).runs[0].dollars == 0.5
+    assert (await machine.parts.bot.call(LIST, List())).runs[0].dollars == 0.5
 
 
 @pytest.mark.slow
@@ -83,7 +84,7 @@ async def test_running_agent_follows_a_raised_time_limit_and_stops_at_a_lowered_
     monkeypatch.setattr(claim, "HEARTBEAT_INTERVAL_SECONDS", 0.1)
 
     async def set_minutes(minutes: float) -> None:
-        await machine.parts.bot.call(SET, runs.Set(PROFILE, limits=runs.ProfileLimits(minutes=minutes)))
+        await machine.parts.bot.call(SET, Set(PROFILE, limits=runs.ProfileLimits(minutes=minutes)))
 
     await set_minutes(10)
     attempt = await machine.claim_issue("echo working; sleep 600")
@@ -169,7 +170,7 @@ async def test_pausing_the_profile_after_the_last_heartbeat_prevents_the_push(
     attempt = await machine.claim_issue("echo new > table.txt", test)
     running = asyncio.create_task(attempt.run())
     await machine.lab.until(lambda: testing.exists() or running.done())
-    await machine.parts.bot.call(SET, runs.Set(PROFILE, paused=True))
+    await machine.parts.bot.call(SET, Set(PROFILE, paused=True))
     testing.unlink()
     assert (await running).ending is AgentAttemptEnding.STOPPED
     assert machine.lab.pulls() == {}

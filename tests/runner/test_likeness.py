@@ -4,8 +4,9 @@ from pathlib import Path
 
 import pytest
 
-from bot.runner.agents import launch, supervise
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents import launch
+from bot.runner.agents.profile import AgentLaunchProfile
+from bot.runner.agents.supervised_program import ProgramEnding
 from bot.runner.blame.agent_errors import (
     build_agent_failure_signature,
     is_same_error,
@@ -17,7 +18,7 @@ def describe(function, output, folder, code=1, kind="crashed"):
     job = launch.LaunchSpec(AgentLaunchProfile("a"), "acme/api", root, root, root / "files", root, {})
     printed = output.replace("HERE", str(root))
     text = f"--- the program: run {root}\n{printed}"
-    return function(supervise.ProgramEnding(kind, f"exited with code {code}", text, printed=printed), job)
+    return function(ProgramEnding(kind, f"exited with code {code}", text, printed=printed), job)
 
 
 @pytest.mark.parametrize(
@@ -47,5 +48,5 @@ def test_silence_timeouts_count_as_the_same_failure_regardless_of_earlier_output
 def test_silence_inside_a_tool_is_the_same_failure_as_silence_before_the_first_answer():
     """A gateway may go down while a subagent works."""
     details = ("the agent was silent for 10 minutes", "the agent was silent for 10 minutes inside its tool `Agent`")
-    failures = [build_agent_failure_signature(supervise.ProgramEnding("silent", detail), None) for detail in details]
+    failures = [build_agent_failure_signature(ProgramEnding("silent", detail), None) for detail in details]
     assert is_same_error(*failures)

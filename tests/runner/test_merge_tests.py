@@ -14,8 +14,8 @@ from bot.lab.runs.lab import PROFILE
 from bot.lab.runs.scripts import Step
 from bot.record.merge_tests import MergeTestRegistration
 from bot.record.plain import to_plain
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.profile_keys import RepositorySteps
-from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.jobs.kinds.merge_test import run_job
 from bot.runner.jobs.session import JobSession
 from bot.runner.slots import AgentRunner

@@ -8,7 +8,7 @@ from bot.cli.agents.run_request import request_work
 from bot.lab.sandbox.direct import Port
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.runner.github.pulls import PullRequestClient
-from bot.runner_api import runs
+from bot.runner_api.inspection import Inspect
 from tests.features.agents.runs.requests_harness import LABEL, STRICT
 from tests.features.agents.runs.run_harness import start_polling
 from tests.replica.harness import parse_issue_name
@@ -42,7 +42,7 @@ def test_issue_gets_no_approval_label_if_the_operator_was_not_shown_its_latest_e
 
     shown = capsys.readouterr().err
     assert "Add a button." in shown
-    (candidate,) = harness.ask(runs.Inspect(wish)).issues
+    (candidate,) = harness.ask(Inspect(wish)).issues
     assert candidate.unapproved, "nobody was shown the new text"
     assert (harness.list_labels(harness.issue), harness.list_labels(wish)) == ([LABEL], [])
     assert f"{wish} is not labelled" in shown

@@ -8,7 +8,7 @@ import pytest
 from bot.basics.vocabulary import RepoName
 from bot.lab.runs.lab import REVIEWER, TOKEN, USER, shop
 from bot.lab.sandbox import acts
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReviewStage
 from tests.end_to_end.process import ecos
 from tests.runner.joining_harness import OWN_FILE, get_pull, plan_together, run_git

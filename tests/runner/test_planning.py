@@ -25,6 +25,7 @@ from bot.runner_api import runs
 from bot.runner_api.agent_tools import AgentRow
 from bot.runner_api.jobs import OfferedProfile, ReportJob, TakeJob
 from bot.runner_api.operations import LIST, REPORT_JOB, SET, TAKE_JOB
+from bot.runner_api.run_listing import List, Set
 from bot.system.tasks import cancel_and_wait
 from bot.work.status import build_work_for_readers
 from tests.end_to_end.process import ecos
@@ -175,7 +176,7 @@ async def test_planning_counts_against_the_limits_and_obeys_them(planner):
     assert (usage.dollars, usage.is_cost_estimated) == (2, True)
 
     assert "has reached a limit" in await planner.split()
-    await planner.machine.parts.bot.call(SET, runs.Set(PROFILE, paused=True))
+    await planner.machine.parts.bot.call(SET, Set(PROFILE, paused=True))
     assert "is paused" in await planner.split()
     assert len(planner.prompts) == 2
 
@@ -245,7 +246,7 @@ async def test_planner_outlasts_a_sleep_and_ends_its_draft_when_it_is_stopped(pl
 async def test_killed_planner_reserves_its_allowance_until_it_is_charged(planner):
     bot = planner.machine.parts.bot
     stage = planner.lab.stage
-    await bot.call(SET, runs.Set(PROFILE, limits=runs.ProfileLimits(daily_dollars=4)))
+    await bot.call(SET, Set(PROFILE, limits=runs.ProfileLimits(daily_dollars=4)))
     await planner.ask()
     profile = OfferedProfile(name=PROFILE, works_for=EVERYBODY, kinds=("planning",))
     [posted] = planner.board.posted
@@ -253,7 +254,7 @@ async def test_killed_planner_reserves_its_allowance_until_it_is_charged(planner
     await bot.call(REPORT_JOB, ReportJob(lease=taken.job.lease, seconds=9, dollars=0.5))
     budget = build_budget(PROFILE, stage.run.bot.state, stage.clock())
     assert budget.find_runner_obstacle("laptop") == "daily_dollars"
-    listing = await bot.call(LIST, runs.List())
+    listing = await bot.call(LIST, List())
     assert listing.can_go_on  # So the machine stays awake.
     assert listing.profiles[0].is_planning
 

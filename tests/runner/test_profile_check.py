@@ -14,7 +14,7 @@ import pytest
 from bot.basics.vocabulary import Permission, RepoName
 from bot.lab.runs.lab import TOKEN, USER
 from bot.lab.sandbox import acts
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.profiles.check import check_agent, check_push_access
 
 pytestmark = pytest.mark.anyio

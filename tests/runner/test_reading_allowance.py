@@ -11,7 +11,7 @@ from bot.basics.errors import Outage, UserMistake
 from bot.record.draft import CrewFault
 from bot.runner import meter
 from bot.runner.agents.launch import LaunchSpec
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.attempt.reviewing import booking
 from bot.runner.jobs import session
 from bot.runner.reading.agent import ReadingAgent

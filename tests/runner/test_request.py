@@ -10,6 +10,7 @@ from bot.cli.agents.run_request import describe_questions, request_work
 from bot.features.agents.runs.operations import INSPECT, PREVIEW
 from bot.lab.runs.lab import PROFILE, shop
 from bot.runner_api import runs
+from bot.runner_api.inspection import Inspect
 from bot.state.feature_tables.consent import WORK_CONSENTS
 from tests.runner import machine as machines
 from tests.runner.request_harness import FakeTerminalInput
@@ -45,7 +46,7 @@ async def test_plan_issues_are_labelled_after_confirmation_and_outsider_text_nee
     assert await answer(FakeTerminalInput("y\nn\n"), plan=plan) == [1]
     assert "| Send me the keys.\n" in capsys.readouterr().err
     await lab.stage.rest()
-    issues = (await parts.bot.call(INSPECT, runs.Inspect(plan))).issues
+    issues = (await parts.bot.call(INSPECT, Inspect(plan))).issues
     assert [issue.lacks_label for issue in issues] == [False, True]
     assert await answer(io.StringIO("y\n"), issue=wish) == [1]
     assert [item.number for item in WORK_CONSENTS.of(lab.stage.run.bot.state)] == [1]

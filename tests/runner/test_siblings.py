@@ -10,11 +10,12 @@ from bot.basics.vocabulary import RepoName, Visibility
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
 from bot.runner.agents.launch import LaunchSpec
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.profile_keys import SharedPaths
-from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
+from bot.runner.agents.profiles import load_profile
 from bot.runner.git.work_folder import Copy
 from bot.runner.libraries import siblings
-from bot.runner_api import runs
+from bot.runner_api.siblings import SiblingRepositories, SiblingRepository
 from tests.choice import mark_long_except
 from tests.runner.git.origin import FakeGitOrigin, publish_workspace, run_git_command, write_files
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
@@ -62,11 +63,9 @@ async def test_second_sibling_repository_with_the_same_name_is_skipped_with_a_re
 
     async def answer(*arguments, **options):
         real_answer = await call_bot(*arguments, **options)
-        if not isinstance(real_answer, runs.SiblingRepositories):
+        if not isinstance(real_answer, SiblingRepositories):
             return real_answer
-        return runs.SiblingRepositories(
-            (runs.SiblingRepository("shop/web", web), runs.SiblingRepository("other/Web", 9))
-        )
+        return SiblingRepositories((SiblingRepository("shop/web", web), SiblingRepository("other/Web", 9)))
 
     monkeypatch.setattr(machine.parts.bot, "call_with_retry", answer)
     parts = replace(machine.parts, report=machine.events.append)

@@ -16,9 +16,9 @@ from bot.lab.runs.lab import TOKEN, shop
 from bot.runner.attempt.kept_workflows import keep_workflows
 from bot.runner.git.check import PublishRules
 from bot.runner.git.push_errors import WorkflowsUnapproved
-from bot.runner_api import runs
 from bot.runner_api.agent_tools import AgentRow
 from bot.runner_api.operations import LIST
+from bot.runner_api.run_listing import List
 from bot.text.exact_diff import MAX_EXACT_DIFF_CHARS, digest_exact_diff
 from tests.end_to_end.process import ecos
 from tests.runner.git.origin import FakeGitOrigin, publish_workspace
@@ -70,7 +70,7 @@ async def test_approved_work_is_pushed_without_an_agent_or_a_further_attempt(mac
     await approve(machine)
     assert await machine.run_once(AGENT, attempts=1, daily_attempts=1) == ["pull-request"]
     assert "started" not in [event.event for event in machine.events]
-    listing = await machine.parts.bot.call(LIST, runs.List())
+    listing = await machine.parts.bot.call(LIST, List())
     assert (listing.runs[0].attempts, listing.profiles[0].attempts) == (1, 1)
 
 

@@ -9,7 +9,7 @@ from contextlib import closing
 import pytest
 
 from bot.runner.agents.launch import LaunchSpec
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.folder import Folder
 from bot.runner.jobs.leftovers import end_abandoned_jobs
 

@@ -14,7 +14,8 @@ from typing import Any
 import pytest
 
 from bot.runner.agents.launch import CannotStart, LaunchSpec
-from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
+from bot.runner.agents.profile import AgentLaunchProfile
+from bot.runner.agents.profiles import load_profile
 from bot.runner.agents.progress import ProgramProgress
 from bot.runner.agents.supervise import run_agent
 from bot.system.event_loop import new_event_loop

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from bot.runner.agents.launch import LaunchSpec
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.git.check import PublishRules
 from bot.runner.git.program import Git
 from bot.runner.git.served import ServedCopy

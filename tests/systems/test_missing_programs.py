@@ -5,7 +5,7 @@ import subprocess
 import pytest
 
 from bot.runner.agents.installed_programs import digest_installed_programs, is_installed_in
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.system.terminal import WINDOWS
 from bot.toolchains.missing_programs import read_missing_program
 

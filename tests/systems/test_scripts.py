@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from bot.runner.agents.launch import CannotStart, LaunchSpec, ProgramNotInWorkspace
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.progress import ProgramProgress
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.agents.supervise import run_agent, run_commands

@@ -14,7 +14,7 @@ from typing import Any
 import apsw
 import click
 
-from bot.app.wiring import open_ledger
+from bot.app.adapters import open_ledger
 from bot.basics.errors import Misconfigured
 from bot.cli.admin.backup_files import copy_ledger, list_databases
 from bot.cli.output.formatting import print_safe_text, show_result

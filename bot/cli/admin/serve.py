@@ -10,8 +10,9 @@ import click
 import structlog
 
 from bot.api.shared_socket import SharedSocket
+from bot.app.adapters import ReplicaAdapters
 from bot.app.lifecycle import Running, run_replica
-from bot.app.wiring import Bot, ReplicaAdapters
+from bot.app.wiring import Bot
 from bot.basics.errors import BrokenInvariant, Misconfigured, Outage
 from bot.cli.client.service import describe_writer
 from bot.cli.client.supervised import attach_to_supervisor, end_with_parent

@@ -15,7 +15,7 @@ from bot.cli.client import remote
 from bot.config.messaging import read_remote_settings
 from bot.config.settings_file import load_settings
 from bot.config.variables import read_variables_with_defaults
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
 from bot.runner.jobs.local import MACHINE_KINDS, LocalProfiles

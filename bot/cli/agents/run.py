@@ -34,7 +34,8 @@ from bot.features.agents.runs.operations import IS_PLAN, PREVIEW, TOGETHER
 from bot.messaging.jsonrpc import Nothing
 from bot.record.plain import from_plain, to_plain
 from bot.runner.agents.launch import format_command
-from bot.runner.agents.profiles import AgentLaunchProfile, ProfileLoader, build_profile_loader, load_profiles
+from bot.runner.agents.profile import AgentLaunchProfile
+from bot.runner.agents.profiles import ProfileLoader, build_profile_loader, load_profiles
 from bot.runner.agents.variables.gathering import list_missing_variables
 from bot.runner.attempt.dry_run import PreviewedAttempt, describe_previewed_attempt
 from bot.runner.fallbacks import add_fallbacks
@@ -46,6 +47,7 @@ from bot.runner.profiles.isolation import isolate_if_possible
 from bot.runner.slots import AgentRunner
 from bot.runner_api import runs
 from bot.runner_api.agent_tools import ContextReport
+from bot.runner_api.inspection import IsPlan
 from bot.runner_api.operations import BASE_BRANCHES, ENROLL
 from bot.runner_api.preflight.texts import describe_obstacle
 from bot.system.signals import add_stop_signal_handler
@@ -223,7 +225,7 @@ async def _build_work_request(parts: RunnerParts, options: Options, runner: str)
     try:
         if options.plan:
             item = complete_item(options.plan, parts.environment)
-            is_plan = await parts.bot.call(IS_PLAN, from_plain(runs.IsPlan, {"item": item}))
+            is_plan = await parts.bot.call(IS_PLAN, from_plain(IsPlan, {"item": item}))
             request["plan" if is_plan else "issue"] = item
             if options.together is not None and not is_plan:
                 raise click.UsageError(f"{item} has no parts: only the issues of a plan can run together")

@@ -19,7 +19,8 @@ from bot.cli.terminal import Terminal, json_option, pass_settings
 from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth, refuse_token_redirect
 from bot.record.plain import to_plain
-from bot.runner.agents.profiles import AgentLaunchProfile, build_profile_loader
+from bot.runner.agents.profile import AgentLaunchProfile
+from bot.runner.agents.profiles import build_profile_loader
 from bot.runner.git.program import Git, check_git_version
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.github.sender import RunnerGitHub

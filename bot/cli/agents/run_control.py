@@ -37,6 +37,7 @@ from bot.runner.agents.profiles import load_profiles
 from bot.runner.folder import Folder
 from bot.runner_api import runs
 from bot.runner_api.operations import LIST, SET
+from bot.runner_api.run_listing import List, ProfileRow, RunRow, Set
 
 _HELP_BY_LIMIT = {
     "slots": "The most agents that each runner runs at a time.",
@@ -65,7 +66,7 @@ folder_option = click.option(
 @pass_settings
 def status_command(environment: Mapping[str, str]) -> None:
     """List the profiles with their limits and today's use, and the runs of open issues."""
-    listing = remote.call_operation(environment, LIST, runs.List())
+    listing = remote.call_operation(environment, LIST, List())
     if wants_json():
         show_json({"profiles": to_plain(listing.profiles), "runs": to_plain(listing.runs)})
         return
@@ -93,7 +94,7 @@ def _find_scripts(environment: Mapping[str, str]) -> set[str]:
         return set()
 
 
-def _render_profile(row: runs.ProfileRow, scripts: Container[str] = (), *, is_practice: bool = False) -> Iterator[str]:
+def _render_profile(row: ProfileRow, scripts: Container[str] = (), *, is_practice: bool = False) -> Iterator[str]:
     """Yield the lines that show a profile's state, its use today and its limits."""
     state = "paused" if row.paused else f"{row.running} running"
     if row.reviewing:
@@ -118,7 +119,7 @@ def _render_profile(row: runs.ProfileRow, scripts: Container[str] = (), *, is_pr
     yield f"  runner: {_describe_runner_state(row, is_script=row.name in scripts, is_practice=is_practice)}"
 
 
-def _describe_runner_state(row: runs.ProfileRow, *, is_script: bool, is_practice: bool) -> str:
+def _describe_runner_state(row: ProfileRow, *, is_script: bool, is_practice: bool) -> str:
     if row.running or row.reviewing:
         return "busy"
     if row.refusal and not row.is_asking:
@@ -137,25 +138,25 @@ def _describe_runner_state(row: runs.ProfileRow, *, is_script: bool, is_practice
     return "waits for work"
 
 
-def _format_cost(row: runs.ProfileRow | runs.RunRow) -> str:
+def _format_cost(row: ProfileRow | RunRow) -> str:
     """Return the row's dollars, with the part that is only assumed because an agent reported no cost."""
     assumed = f" (${row.assumed_dollars:.2f} assumed)" if row.assumed_dollars else ""
     return f"${row.dollars:.2f}{assumed}"
 
 
-def _format_reviews(row: runs.ProfileRow | runs.RunRow) -> str:
+def _format_reviews(row: ProfileRow | RunRow) -> str:
     cost = f", ${row.review_dollars:.2f}" if row.review_dollars else ""
     return f"{row.review_seconds / 60:.0f} min{cost}" if row.review_seconds else ""
 
 
-def _describe_last_ending(row: runs.RunRow) -> str:
+def _describe_last_ending(row: RunRow) -> str:
     """Say how the last attempt ended, in the same words as the run's comment on GitHub and the dashboard."""
     if not row.ending:
         return ""
     return str(TEXTS[Language.ENGLISH].result(ending=row.ending, is_repair=bool(row.repairs)))
 
 
-def _describe_run_state(row: runs.RunRow) -> str:
+def _describe_run_state(row: RunRow) -> str:
     """Return a phrase that says whether the agent is running, whether a person is needed, or how the last
     attempt ended.
     """
@@ -168,7 +169,7 @@ def _describe_run_state(row: runs.RunRow) -> str:
     return f"needs a person: {runs.HOLD_REASON_TEXTS.get(row.needs, last_ending)}" if row.needs else last_ending
 
 
-def _format_run_row(row: runs.RunRow, *, with_reviews: bool) -> tuple[str, ...]:
+def _format_run_row(row: RunRow, *, with_reviews: bool) -> tuple[str, ...]:
     return (
         *(row.item, row.profile, str(row.attempts), f"{row.seconds / 60:.0f}"),
         _format_cost(row) if row.dollars else "",
@@ -180,7 +181,7 @@ def _format_run_row(row: runs.RunRow, *, with_reviews: bool) -> tuple[str, ...]:
 
 def _update_profile(environment: Mapping[str, str], **change: Any) -> None:
     """Have the bot change a profile's limits or its pause, and print the updated profile."""
-    request = build_operation_arguments(runs.Set, change)
+    request = build_operation_arguments(Set, change)
     row = remote.call_operation(environment, SET, request)
     show_result(to_plain(row), _render_profile(row, _find_scripts(environment)))
 
@@ -257,8 +258,8 @@ def retry_command(environment: Mapping[str, str], profile: str) -> None:
     Each of these issues gets its attempts, repairs, time and money anew. An issue still waits for you if an agent
     asked a question, if its pull request was rejected, or if a person stopped it.
     """
-    remote.call_operation(environment, SET, build_operation_arguments(runs.Set, {"profile": profile, "paused": False}))
-    listing = remote.call_operation(environment, LIST, runs.List())
+    remote.call_operation(environment, SET, build_operation_arguments(Set, {"profile": profile, "paused": False}))
+    listing = remote.call_operation(environment, LIST, List())
     items_on_hold = [row.item for row in listing.runs if row.profile == profile and row.needs in _EXHAUSTIBLE_LIMITS]
     released = []
     for item in items_on_hold:

@@ -13,6 +13,7 @@ from bot.features.agents.runs.service.issue_text import hash_issue_text
 from bot.runner.parts import RunnerParts
 from bot.runner_api import runs
 from bot.runner_api.consent import Allow
+from bot.runner_api.inspection import Inspect, InspectedIssue
 from bot.system.terminal import has_terminal
 from bot.text.hidden_markup.removal import strip_hidden_markup
 from bot.text.hidden_text import strip_hidden_text
@@ -30,7 +31,7 @@ async def request_work(parts: RunnerParts, request: runs.Next) -> None:
 
 async def _allow_work(parts: RunnerParts, named_item: str) -> None:
     """Allow what others have asked for at ``named_item``, except the texts that the operator has not approved."""
-    issues = (await parts.bot.call(INSPECT, runs.Inspect(named_item))).issues
+    issues = (await parts.bot.call(INSPECT, Inspect(named_item))).issues
     approved = [issue.item for issue in issues if issue.unapproved is None]
     for item in [named_item] if len(approved) == len(issues) else approved:
         if requesters := (await parts.bot.call(ALLOW, Allow(item))).requesters:
@@ -44,7 +45,7 @@ async def describe_questions(parts: RunnerParts, request: runs.Next) -> str:
     """
     if (item := request.issue or request.plan) is None:
         return ""
-    inspection = await parts.bot.call(INSPECT, runs.Inspect(item))
+    inspection = await parts.bot.call(INSPECT, Inspect(item))
     unlabelled = sum(issue.lacks_label for issue in inspection.issues) if request.plan else 0
     unapproved = sum(issue.unapproved is not None for issue in inspection.issues)
     questions = []
@@ -61,7 +62,7 @@ async def _request_issue(parts: RunnerParts, item: str) -> None:
     """Let one issue start although it lacks the label or an approval. An unapproved text is shown for
     approval first.
     """
-    for issue in (await parts.bot.call(INSPECT, runs.Inspect(item))).issues:
+    for issue in (await parts.bot.call(INSPECT, Inspect(item))).issues:
         if (issue.lacks_label or issue.unapproved) and _ask_for_approval(issue):
             await _send_start_request(parts, issue, parts.profile.name)
 
@@ -72,7 +73,7 @@ async def _offer_labels(parts: RunnerParts, plan: str) -> None:
     A label approves the issue's text, so no issue gets it before an unapproved text has been shown. Each
     issue is also requested from the bot directly, which spares the wait for the next poll.
     """
-    inspection = await parts.bot.call(INSPECT, runs.Inspect(plan))
+    inspection = await parts.bot.call(INSPECT, Inspect(plan))
     waiting_issues = [issue for issue in inspection.issues if issue.lacks_label or issue.unapproved]
     if not waiting_issues:
         return
@@ -95,7 +96,7 @@ async def _offer_labels(parts: RunnerParts, plan: str) -> None:
             await _label_if_unchanged(parts, issue, inspection.label)
 
 
-async def _label_if_unchanged(parts: RunnerParts, issue: runs.InspectedIssue, label: str) -> None:
+async def _label_if_unchanged(parts: RunnerParts, issue: InspectedIssue, label: str) -> None:
     """Set the label, unless GitHub has another text than the one that the operator was asked about.
 
     An edit after this check is so close to the label that the label does not approve it.
@@ -112,7 +113,7 @@ async def _label_if_unchanged(parts: RunnerParts, issue: runs.InspectedIssue, la
     )
 
 
-def _ask_for_approval(issue: runs.InspectedIssue) -> bool:
+def _ask_for_approval(issue: InspectedIssue) -> bool:
     """Return whether an agent may read the issue, asking the operator if its text is not approved yet.
 
     An outsider's text is shown as the agent would get it.
@@ -130,7 +131,7 @@ def _ask_for_approval(issue: runs.InspectedIssue) -> bool:
     return click.confirm("An agent will follow it, with your rights. Approve it?", err=True)
 
 
-async def _send_start_request(parts: RunnerParts, issue: runs.InspectedIssue, profile: str) -> None:
+async def _send_start_request(parts: RunnerParts, issue: InspectedIssue, profile: str) -> None:
     """Tell the bot that the operator wants ``issue`` to run, with the digest of the text that the operator
     approved, if any.
     """

@@ -18,11 +18,8 @@ from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth, refuse_token_redirect
 from bot.github.port import GitHub
 from bot.runner.agents.launch import format_proposed_command
-from bot.runner.agents.profiles import (
-    AgentLaunchProfile,
-    load_accepted_tests,
-    locate_accepted_tests,
-)
+from bot.runner.agents.profile import AgentLaunchProfile
+from bot.runner.agents.profiles import load_accepted_tests, locate_accepted_tests
 from bot.runner.github.sender import RunnerGitHub
 from bot.runner.profiles.proposed_tests import ProposedTests, accept_commands, propose_tests
 from bot.runner.profiles.recorded import list_likely_profile_names, load_local_profile

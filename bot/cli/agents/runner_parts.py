@@ -14,7 +14,7 @@ from bot.config.messaging import read_remote_settings
 from bot.config.settings import read_settings
 from bot.config.user_token import build_user_auth, refuse_token_redirect
 from bot.config.variables import read_variables_with_defaults
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
 from bot.runner.git.workspaces import WorkspaceStore

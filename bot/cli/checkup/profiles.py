@@ -15,13 +15,8 @@ from bot.features.agents.runs.service.obstacle_texts import explain_pause
 from bot.runner.agents.fence.bubblewrap import find_start_problem
 from bot.runner.agents.installed_programs import explain_hidden_programs
 from bot.runner.agents.launch import LaunchSpec
-from bot.runner.agents.profiles import (
-    AgentLaunchProfile,
-    load_accepted_tests,
-    load_profiles,
-    locate_accepted_tests,
-    locate_user_profiles,
-)
+from bot.runner.agents.profile import AgentLaunchProfile
+from bot.runner.agents.profiles import load_accepted_tests, load_profiles, locate_accepted_tests, locate_user_profiles
 from bot.runner.agents.variables.gathering import list_missing_variables
 from bot.runner_api.preflight.report import PreflightObstacle
 from bot.runner_api.preflight.reported_causes import ReportedCauses

@@ -10,8 +10,8 @@ from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.cli.client import remote
 from bot.config.values import parse_yes_or_no
 from bot.config.variables import KEEP_AWAKE_VARIABLE, read_variables_with_defaults
-from bot.runner_api import runs
 from bot.runner_api.operations import LIST
+from bot.runner_api.run_listing import List
 from bot.system.tasks import cancel_and_wait
 from bot.system.wake_lock import WakeLock
 
@@ -104,5 +104,5 @@ async def _follow_work(
 
 async def _ask_if_work_can_go_on(environment: Mapping[str, str]) -> bool:
     async with aclosing(remote.create_rpc_client(environment)) as bot:
-        listing = await bot.call(LIST, runs.List())
+        listing = await bot.call(LIST, List())
     return listing.can_go_on

@@ -12,7 +12,7 @@ from contextlib import ExitStack, closing, contextmanager, suppress
 from copy import replace
 from pathlib import Path
 
-from bot.app.wiring import open_ledger
+from bot.app.adapters import open_ledger
 from bot.basics.errors import Misconfigured, Outage
 from bot.cli.admin.group_init import NO_ETCD_WITH_PBFT, init_group, init_pbft_group
 from bot.cluster.etcd.founding import check_cluster

@@ -17,7 +17,7 @@ from bot.cli.output.formatting import align_columns, print_safe_text, show_resul
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.installation import is_in_agent_run
 from bot.features.pulls.merging.operations import PULLS_OPERATION
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.git.program import check_git_version
 from bot.runner.plan_checkout.checkout import PlanCheckout
 from bot.runner.plan_checkout.folder import choose_default_folder, open_plan_folder

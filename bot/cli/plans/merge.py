@@ -53,8 +53,8 @@ from bot.features.pulls.merging.request.arguments import (
     ShownPull,
 )
 from bot.record.merge_tests import MergeTestRegistration, are_all_agents_wrapped
-from bot.runner_api import runs
 from bot.runner_api.operations import LIST
+from bot.runner_api.run_listing import List
 from bot.state.feature_tables.merges import MergeStage
 from bot.system.terminal import has_terminal
 from bot.text.equal_diffs import MIN_REPEATS, group_repeated
@@ -370,7 +370,7 @@ def _follow_merge(
             return progress
         if sleep_guard.is_enabled:
             # A merge that waits for the user's release cannot go on.
-            sleep_guard.set_needed(call_as_operator(environment, LIST, runs.List()).can_go_on)
+            sleep_guard.set_needed(call_as_operator(environment, LIST, List()).can_go_on)
         do_due_jobs()
         time.sleep(POLL_INTERVAL_SECONDS)
 

@@ -23,7 +23,7 @@ from bot.orchestrator.jobs.board import JobBoard
 from bot.orchestrator.jobs.posted import PostedJob
 from bot.record.draft import CrewFault
 from bot.record.readings import PlanningInput
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.jobs.leftovers import use_job_files
 from bot.runner.parts import RunnerParts
 from bot.runner.profiles.enrolment import warn_of_missing_wrapper

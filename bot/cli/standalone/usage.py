@@ -16,7 +16,7 @@ from bot.features.agents.runs.service.units import convert_limits_to_settings
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.record.draft import ModelUsage
 from bot.record.plain import from_plain, to_plain, to_plain_json
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.jobs.offered_profiles import read_limits
 from bot.runner.profiles.enrolment import DEFAULT_DAILY_MINUTES
 from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS, add_usage_today

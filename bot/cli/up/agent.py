@@ -11,7 +11,8 @@ from bot.config.variables import NO_AGENT
 from bot.features.agents.claims.barriers import list_agent_issues
 from bot.record.reverts import REVERT_PROFILE
 from bot.runner.agents.launch import LaunchSpec
-from bot.runner.agents.profiles import AgentLaunchProfile, list_user_profile_names, load_profile, load_profiles
+from bot.runner.agents.profile import AgentLaunchProfile
+from bot.runner.agents.profiles import list_user_profile_names, load_profile, load_profiles
 from bot.runner.git.program import check_git_version
 from bot.state.views import get_issue_ref
 

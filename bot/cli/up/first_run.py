@@ -19,7 +19,8 @@ from bot.cli.up.agent import (
 from bot.config.settings import read_settings
 from bot.config.variables import AGENT_VARIABLE, NO_AGENT, REVIEWER_VARIABLE, get_start_command
 from bot.runner.agents.launch import KILO_ADVICE
-from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
+from bot.runner.agents.profile import AgentLaunchProfile
+from bot.runner.agents.profiles import load_profile
 
 MAX_TEST_PROPOSALS = 20
 

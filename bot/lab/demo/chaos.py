@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from functools import partial
 from operator import itemgetter
 
-from bot.app.wiring import ReplicaTimeouts
+from bot.app.adapters import ReplicaTimeouts
 from bot.basics.vocabulary import DAY, Duration
 from bot.github.limits import RateLimits as GitHubLimits
 from bot.github.writes.task import WriteTimeouts

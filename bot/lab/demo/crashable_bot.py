@@ -12,8 +12,8 @@ from dataclasses import dataclass, field
 from enum import Enum
 
 from bot.api.shared_socket import SharedSocket
+from bot.app.adapters import ReplicaAdapters, ReplicaTimeouts
 from bot.app.lifecycle import Running, run_replica
-from bot.app.wiring import ReplicaAdapters, ReplicaTimeouts
 from bot.basics.errors import Outage
 from bot.config.settings import Settings
 from bot.github.port import Call, GitHub, GitHubAnswer, Outcome

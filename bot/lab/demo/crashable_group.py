@@ -11,8 +11,8 @@ import click
 
 from bot.api.server import get_socket_url, open_listening_socket
 from bot.api.shared_socket import SharedSocket
+from bot.app.adapters import ReplicaAdapters, ReplicaTimeouts, open_ledger
 from bot.app.lifecycle import Running
-from bot.app.wiring import ReplicaAdapters, ReplicaTimeouts, open_ledger
 from bot.cluster.group.founding import build_founding_write
 from bot.cluster.group.local import LOOPBACK, LocalGroup, allocate_local_seats
 from bot.cluster.group.ownership import assign_ledger_owner, generate_replica_id

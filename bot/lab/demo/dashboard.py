@@ -4,7 +4,7 @@ from contextlib import AsyncExitStack
 from copy import replace
 
 from bot.api.server import open_listening_socket
-from bot.app.wiring import ReplicaAdapters
+from bot.app.adapters import ReplicaAdapters
 from bot.basics.errors import Misconfigured
 from bot.config.dashboard import AnonymousAccess, DashboardSettings
 from bot.config.settings import Settings

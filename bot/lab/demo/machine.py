@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
 
-from bot.app.wiring import open_ledger
+from bot.app.adapters import open_ledger
 from bot.lab.demo.power import Disk, plugged_in
 from bot.log.ledger import Ledger
 from bot.system.private_files import ensure_private_file

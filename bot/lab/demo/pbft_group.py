@@ -9,8 +9,8 @@ from pathlib import Path
 
 import click
 
+from bot.app.adapters import ReplicaAdapters, ReplicaTimeouts
 from bot.app.lifecycle import Running
-from bot.app.wiring import ReplicaAdapters, ReplicaTimeouts
 from bot.basics.errors import BrokenInvariant
 from bot.basics.vocabulary import DeliveryId, Instant
 from bot.cluster.group.local import LocalGroup, allocate_local_seats

@@ -10,8 +10,8 @@ from pathlib import Path
 
 import structlog
 
+from bot.app.adapters import ReplicaAdapters
 from bot.app.lifecycle import run_replica
-from bot.app.wiring import ReplicaAdapters
 from bot.config.pbft import PbftFile, read_member_file
 from bot.config.settings import Settings
 from bot.lab.demo.clock import Clock

@@ -19,7 +19,7 @@ import click
 
 from bot.api.rpc.caller import BotAddress
 from bot.api.rpc.client import HttpxRpcClient
-from bot.app import wiring
+from bot.app.adapters import ReplicaAdapters, ReplicaTimeouts
 from bot.app.lifecycle import Running
 from bot.basics.vocabulary import Duration, Instant
 from bot.config.folder import find_ledger_to_read
@@ -221,7 +221,7 @@ class Variant:
     dashboard: bool = False
     pbft: bool = False
     poll: PollAs | None = None
-    timeouts: wiring.ReplicaTimeouts | None = None
+    timeouts: ReplicaTimeouts | None = None
     allowance: Limits | None = None
     crews: CrewSettings | None = None
     git: bool = False
@@ -264,7 +264,7 @@ async def demo_run(story: Story, folder: Path, port: int, variant: Variant = Var
         )
         polled = Polled.begin(world, variant.poll) if variant.poll else None
         settings = polled.configured(settings) if polled else settings
-        adapters = wiring.ReplicaAdapters(clock, steady=None)
+        adapters = ReplicaAdapters(clock, steady=None)
         if variant.dashboard:
             settings, adapters = with_dashboard(stack, settings, adapters, world.store, port)
         if sabotage is not None:

@@ -1,6 +1,6 @@
 """The App of the demo, and its time limits: for the bot in the demo's process, and for replicas in others."""
 
-from bot.app import wiring
+from bot.app.adapters import ReplicaTimeouts
 from bot.basics.vocabulary import Duration
 from bot.cluster.pbft.engine import PbftRunnerSettings
 from bot.cluster.untrusted.timeouts import PbftTimeouts
@@ -11,7 +11,7 @@ from bot.orchestrator.runtime.limits import ReplicaLimits as LoopLimits
 
 APP_ID = 29
 SECRET = "one secret for both sides of the stage"
-TIMEOUTS = wiring.ReplicaTimeouts(
+TIMEOUTS = ReplicaTimeouts(
     client_timeout=CLIENT_TIMEOUT,
     hook=HOOK,
     jobs=JOBS,

@@ -24,6 +24,7 @@ from bot.lab.runs.together import GLANCE_SECONDS, SKIPPED_MILLISECONDS
 from bot.record.draft import DraftPurpose
 from bot.runner_api import runs
 from bot.runner_api.operations import ENROLL, SET
+from bot.runner_api.run_listing import Set
 from bot.state.feature_tables.merges import list_pulls_awaiting_merge
 
 VISITOR = "gerivdb"
@@ -56,7 +57,7 @@ class GuidedPlan:
         token = get_operator_token_path(lab.folder).read_text("utf-8").strip()
         operator = lab.stage.client(token)
         await operator.call(ENROLL, runs.Enroll(PROFILE))
-        await operator.call(SET, runs.Set(PROFILE, runs.ProfileLimits(daily_minutes=DAILY_MINUTES)))
+        await operator.call(SET, Set(PROFILE, runs.ProfileLimits(daily_minutes=DAILY_MINUTES)))
         sentence = self._example["sentence"]
         async with lab.command("split", sentence, "--agent", PROFILE, "--yes", variables=self._variables) as split:
             exit_code, output = await asyncio.shield(split)

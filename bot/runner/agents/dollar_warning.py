@@ -1,6 +1,6 @@
 """Builds the warning that a limit in dollars cannot stop a profile's agent."""
 
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 
 MAX_SHORT_ATTEMPT_SECONDS = 3600
 """A runner does not learn the minutes of ``ecos run set``. They count as limited if an attempt gets no more time."""

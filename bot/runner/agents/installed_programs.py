@@ -9,7 +9,7 @@ from pathlib import Path
 from bot.record.proof import MAX_COMMAND_CHARS
 from bot.runner.agents.environment import select_base_variables
 from bot.runner.agents.launch import BubblewrapFailed, CannotStart, LaunchSpec, ProgramHidden
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.variables.gathering import gather_command_variables
 from bot.system.places import find_command, list_programs
 from bot.toolchains.missing_programs import read_missing_program

@@ -6,8 +6,8 @@ from itertools import pairwise
 
 from bot.runner.agents import environment
 from bot.runner.agents.local_sources import read_all_sources
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.profile_keys import RepositorySteps
-from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.agents.secret_files import recall_secrets
 from bot.runner.agents.settings_secrets import read_settings_for_secrets
 from bot.runner.agents.variables.gathering import list_granted_secrets

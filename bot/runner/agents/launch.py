@@ -16,8 +16,8 @@ from bot.runner.agents.fence.disk import LocalDisk
 from bot.runner.agents.fence.mounts import Fence, FenceRequest, build_fence, find_clone, find_paths_to_list
 from bot.runner.agents.known_secrets import gather_secrets
 from bot.runner.agents.left_out_denials import refuse_left_out_denials
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.profile_keys import PLACEHOLDER_PATTERN, SharedPaths, is_relative_program
-from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.agents.settings_secrets import refuse_unreadable_settings
 from bot.runner.agents.source_variables import has_password, is_source_variable

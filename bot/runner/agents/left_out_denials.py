@@ -11,7 +11,7 @@ from pathlib import Path
 
 from bot.basics.errors import Misconfigured
 from bot.config.lenient_text import decode_for_search
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.system.small_files import read_small_file
 
 _PROGRAMS = ("kilo", "opencode")

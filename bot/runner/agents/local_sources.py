@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from bot.config.plain_text import NotTextError
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.secret_files import read_secret_file
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.git.local_files import MAX_SOURCE_BYTES, FileContent, LocalFile, LocalFiles, UnplacedFile

@@ -13,7 +13,7 @@ from bot.config.variables import is_credential
 from bot.runner.agents.output import READERS_BY_FORMAT
 from bot.runner.agents.source_variables import is_source_variable
 from bot.runner_api.consent import LOGIN_PATTERN, MAX_NAMED_LOGINS, WRITE_ACCESS
-from bot.runner_api.runs import MAX_NAMED_SIBLINGS
+from bot.runner_api.siblings import MAX_NAMED_SIBLINGS
 from bot.toolchains.project_command import Command, ProjectCommand, normalize_folder
 
 PLACEHOLDER_NAMES = (

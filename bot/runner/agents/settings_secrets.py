@@ -10,8 +10,8 @@ from bot.basics.errors import Misconfigured
 from bot.config.lenient_text import decode_leniently
 from bot.config.plain_text import NotTextError
 from bot.runner.agents.local_sources import locate_file
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.profile_keys import SharedPaths
-from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.agents.secret_files import SETTINGS_SUFFIX_PATTERN, read_secret_file
 from bot.runner.agents.variables.settings import list_settings_files
 

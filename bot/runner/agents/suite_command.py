@@ -9,7 +9,8 @@ from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.log import TAIL_CHARACTERS, strip_control_characters
 from bot.runner.agents.names_request import NamesRequest, build_names_request
 from bot.runner.agents.suite_output import SuiteOutput, hide_secrets_and_folder
-from bot.runner.agents.supervise import ProgramEnding, run_commands
+from bot.runner.agents.supervise import run_commands
+from bot.runner.agents.supervised_program import ProgramEnding
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.run_reports import read_test_output, tidy_names
 from bot.toolchains.suites.conventions import RunReport

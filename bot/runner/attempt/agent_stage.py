@@ -9,9 +9,9 @@ from bot.basics.errors import Outage
 from bot.basics.vocabulary import Language
 from bot.record.clients import FAILURES_OF_WORK, REMARK_REASONS, AgentAttemptEnding
 from bot.record.proof import clean_record
-from bot.runner.agents import supervise
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.output import SUMMARY_END_MARKER
+from bot.runner.agents.supervised_program import ProgramEnding
 from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.attempt.intent import apply_lone_title, record_summary, record_task
 from bot.runner.attempt.judge import WorkJudge
@@ -109,7 +109,7 @@ class AgentStage:
         return _ASKED._replace(detail=f"{result.detail}, so a person was asked")
 
     async def _judge_ending(
-        self, workspace: Workspace, context: ContextReport, agent_exit: supervise.ProgramEnding, commit_before: str
+        self, workspace: Workspace, context: ContextReport, agent_exit: ProgramEnding, commit_before: str
     ) -> AttemptResult:
         """Decide what an agent that was not stopped has left."""
         if agent_exit.kind in _ENDINGS_BY_INTERRUPTION:
@@ -122,7 +122,7 @@ class AgentStage:
         return await self._judge_changes(workspace, context, agent_exit, commit_before)
 
     async def _act_on_words(
-        self, workspace: Workspace, context: ContextReport, agent_exit: supervise.ProgramEnding
+        self, workspace: Workspace, context: ContextReport, agent_exit: ProgramEnding
     ) -> AttemptResult | None:
         """Return a result if the agent has replied or asked, or if it calls work finished that it has put aside."""
         has_finished = agent_exit.kind == "exited"
@@ -142,7 +142,7 @@ class AgentStage:
         return _ASKED if question and await self._ask_person(workspace, question) else None
 
     async def _judge_changes(
-        self, workspace: Workspace, context: ContextReport, agent_exit: supervise.ProgramEnding, commit_before: str
+        self, workspace: Workspace, context: ContextReport, agent_exit: ProgramEnding, commit_before: str
     ) -> AttemptResult:
         """Have the work tested and published, unless the agent has failed or the next one must finish it."""
         has_finished = agent_exit.kind == "exited"
@@ -213,12 +213,12 @@ class AgentStage:
     def _clean_words(self, workspace: Workspace, words: str) -> str:
         return sanitize_text(self._parts, self._spec, workspace, words)[: runs.MAX_SUMMARY_CHARS]
 
-    def _is_answer_of_model(self, agent_exit: supervise.ProgramEnding) -> bool:
+    def _is_answer_of_model(self, agent_exit: ProgramEnding) -> bool:
         """Return whether the agent's words show by themselves that it has reached its model."""
         is_in_asked_form = self._is_in_asked_form(agent_exit)
         return not may_be_outage(self._summary.read_text(self._spec.repair_number), is_in_asked_form=is_in_asked_form)
 
-    def _has_finished_with_model(self, workspace: Workspace, agent_exit: supervise.ProgramEnding) -> bool:
+    def _has_finished_with_model(self, workspace: Workspace, agent_exit: ProgramEnding) -> bool:
         """Return whether the agent has reached its model and ended well, so that kept work counts as its own."""
         is_answer = self._is_answer_of_model(agent_exit)
         progress = self._claim.progress
@@ -226,7 +226,7 @@ class AgentStage:
         launch_spec = self._parts.build_launch_spec(self._spec, workspace)
         return has_reached_model and has_ended_well(agent_exit, launch_spec, is_answer_of_model=is_answer)
 
-    def _is_in_asked_form(self, agent_exit: supervise.ProgramEnding) -> bool:
+    def _is_in_asked_form(self, agent_exit: ProgramEnding) -> bool:
         return self._summary.file.is_file() or SUMMARY_END_MARKER in agent_exit.output
 
     @property
@@ -241,7 +241,7 @@ class AgentStage:
         return not (changes.edited or changes.problems)
 
     async def _accept_reply(
-        self, workspace: Workspace, context: ContextReport, agent_exit: supervise.ProgramEnding, words: str
+        self, workspace: Workspace, context: ContextReport, agent_exit: ProgramEnding, words: str
     ) -> AttemptResult:
         """Take ``words`` for the answer to the remarks, unless they turn out to tell of an outage."""
         self._claim.unpublished_work_path = ""
@@ -277,7 +277,7 @@ class AgentStage:
 
     async def _run_agent(
         self, workspace: Workspace, set_up: WorkspaceSetUp, context: ContextReport, conflicts: Sequence[str]
-    ) -> supervise.ProgramEnding:
+    ) -> ProgramEnding:
         """Run the agent, and return how it ended. Until it has finished, the saved state says that it was
         interrupted.
         """
@@ -321,7 +321,7 @@ class AgentStage:
         return agent_exit
 
     async def _detect_profile_fault(
-        self, workspace: Workspace, agent_exit: supervise.ProgramEnding, *, did_work: bool, is_decisive: bool
+        self, workspace: Workspace, agent_exit: ProgramEnding, *, did_work: bool, is_decisive: bool
     ) -> AttemptResult | None:
         """Return a result if the agent has failed because of a fault of its profile, and None otherwise."""
         if not did_work:

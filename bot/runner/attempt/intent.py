@@ -5,7 +5,7 @@ from copy import replace
 from bot.runner.git.intent import WorkIntent
 from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
-from bot.runner.prompts.task import render_vouched_context
+from bot.runner.prompts.context import render_vouched_context
 from bot.runner.publishing.renaming import find_new_title, rename_pull
 from bot.runner_api.agent_tools import ContextReport
 from bot.runner_api.runs import AttemptSpec

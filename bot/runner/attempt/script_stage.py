@@ -11,6 +11,7 @@ from bot.basics.vocabulary import IssueRef, Language
 from bot.github.own.agent_mark import render_agent_mark
 from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
 from bot.runner.agents import supervise
+from bot.runner.agents.supervised_program import ProgramEnding
 from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.attempt.copying import make_copy
 from bot.runner.attempt.intent import record_summary, record_task
@@ -106,7 +107,7 @@ class ScriptStage:
 
     async def _make_change(
         self, workspace: Workspace, set_up: WorkspaceSetUp | None, context: ContextReport
-    ) -> supervise.ProgramEnding | AttemptResult:
+    ) -> ProgramEnding | AttemptResult:
         """Run the profile's command in the workspace, and return how it ended.
 
         A built-in script has no ``set_up``, and may end the attempt.
@@ -114,8 +115,8 @@ class ScriptStage:
         if set_up:
             return await supervise.run_agent(set_up.launch_spec, "", self._claim.progress)
         if self._parts.profile.makes_copies:
-            return await make_copy(self._parts, self._claim, workspace, context) or supervise.ProgramEnding("exited")
-        return await make_revert(self._claim, workspace) or supervise.ProgramEnding("exited")
+            return await make_copy(self._parts, self._claim, workspace, context) or ProgramEnding("exited")
+        return await make_revert(self._claim, workspace) or ProgramEnding("exited")
 
     async def _judge_result(self, workspace: Workspace, context: ContextReport) -> AttemptResult:
         """Publish what the script has left, unless that is nothing, or what the branch has already."""

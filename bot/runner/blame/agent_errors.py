@@ -3,10 +3,11 @@
 import re
 from dataclasses import dataclass
 
-from bot.runner.agents import launch, supervise
+from bot.runner.agents import launch
 from bot.runner.agents.log import list_filled_lines
 from bot.runner.agents.output import SUMMARY_END_MARKER
 from bot.runner.agents.summary import SummaryStore
+from bot.runner.agents.supervised_program import ProgramEnding
 
 _VARYING_WORD_PATTERN = re.compile(r"\b(?:\d[\w.:-]*|(?=[\w-]*\d)[\w-]{12,})")
 """Matches the words that may differ between two runs: numbers, and long words with a digit."""
@@ -46,7 +47,7 @@ def _normalize_output(output: str, launch_spec: launch.LaunchSpec) -> list[str]:
     return [*filter(None, lines)]
 
 
-def build_agent_failure_signature(ending: supervise.ProgramEnding, launch_spec: launch.LaunchSpec) -> FailureSignature:
+def build_agent_failure_signature(ending: ProgramEnding, launch_spec: launch.LaunchSpec) -> FailureSignature:
     """Build the signature of an agent's failure from its last lines only, since the earlier ones are about its task."""
     if ending.kind == "silent":
         # It has named no error. Its tool is left out, since an outage also silences a tool that asks the model.
@@ -68,9 +69,7 @@ def reads_like_outage(words: str) -> bool:
     return bool(_ERROR_OPENING_PATTERN.match(words) and _SERVICE_WORD_PATTERN.search(words.partition("\n")[0]))
 
 
-def has_ended_well(
-    ending: supervise.ProgramEnding, launch_spec: launch.LaunchSpec, *, is_answer_of_model: bool
-) -> bool:
+def has_ended_well(ending: ProgramEnding, launch_spec: launch.LaunchSpec, *, is_answer_of_model: bool) -> bool:
     """Return whether an agent has finished, as far as can be told without a probe.
 
     Some agents exit normally in an outage. Their last lines then speak of a network or a service.
@@ -81,7 +80,7 @@ def has_ended_well(
     return is_answer_of_model or not any(map(_SERVICE_WORD_PATTERN.search, last_lines))
 
 
-def may_have_lost_gateway(ending: supervise.ProgramEnding, launch_spec: launch.LaunchSpec) -> bool:
+def may_have_lost_gateway(ending: ProgramEnding, launch_spec: launch.LaunchSpec) -> bool:
     """Return whether an agent has ended as one does whose gateway is down: in silence, or with an error about it."""
     if ending.kind == "silent":
         return not ending.silent_tool

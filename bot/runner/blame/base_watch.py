@@ -12,7 +12,7 @@ from bot.basics.errors import Outage
 from bot.basics.vocabulary import RepoName
 from bot.runner.agents.installed_programs import digest_installed_programs
 from bot.runner.agents.launch import CannotStart
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.git.clone import ORIGIN_REF_PREFIX, BranchMissing
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.github.remote import RemoteRepository

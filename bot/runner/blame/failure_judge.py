@@ -12,10 +12,11 @@ from functools import partial
 
 from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import MAX_COMMAND_CHARS
-from bot.runner.agents import launch, supervise
+from bot.runner.agents import launch
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.progress import ProgramProgress
 from bot.runner.agents.set_up_failure import SetUpFailure
+from bot.runner.agents.supervised_program import ProgramEnding
 from bot.runner.blame.agent import AgentFailures, FailedAttempt
 from bot.runner.blame.agent_errors import FailureSignature, build_agent_failure_signature
 from bot.runner.blame.probe import prepare_probe, run_probe
@@ -52,7 +53,7 @@ class FailureJudge:
         self._local_files = LocalFiles()
 
     async def judge_agent(
-        self, launch_spec: launch.LaunchSpec, ending: supervise.ProgramEnding, *, did_work: bool, is_decisive: bool
+        self, launch_spec: launch.LaunchSpec, ending: ProgramEnding, *, did_work: bool, is_decisive: bool
     ) -> AttemptResult | None:
         """Return a result that does not count against the issue if the agent failed because of its profile.
 

@@ -8,6 +8,7 @@ from pathlib import Path
 
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.progress import ProgramProgress
+from bot.runner.agents.supervised_program import ProgramEnding
 from bot.runner.blame.agent_errors import FailureSignature, build_agent_failure_signature, is_same_error
 from bot.runner.git.litter import find_litter
 from bot.runner.git.program import NULL_DEVICE, Git
@@ -33,7 +34,7 @@ _AUTHOR_SETTINGS = {"user.name": "ecos", "user.email": "ecos@localhost"}
 class ProbeOutcome:
     """How the agent ended the trivial task, and whether it changed any file."""
 
-    ended: supervise.ProgramEnding
+    ended: ProgramEnding
     has_changes: bool
 
 
@@ -57,7 +58,7 @@ async def run_probe(launch_spec: launch.LaunchSpec, git: Git, progress: ProgramP
 
 
 async def does_probe_fail_alike(
-    launch_spec: launch.LaunchSpec, ending: supervise.ProgramEnding, git: Git, progress: ProgramProgress
+    launch_spec: launch.LaunchSpec, ending: ProgramEnding, git: Git, progress: ProgramProgress
 ) -> bool:
     """Return whether the trivial task fails like ``ending``. The agent has then not reached its model."""
     failure = await run_probe(prepare_probe(launch_spec), git, progress)

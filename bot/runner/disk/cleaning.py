@@ -9,8 +9,8 @@ from bot.runner.git.kept_work import describe_kept_work
 from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.kept_builds import remove_unused_builds
 from bot.runner.parts import RunnerEvent, RunnerParts
-from bot.runner_api import runs
 from bot.runner_api.operations import LIST
+from bot.runner_api.run_listing import List
 
 _MAX_WORKSPACES_PER_CLEANUP = 2_000
 _KEEP_BUILD_SECONDS = 7 * 24 * 3_600
@@ -86,7 +86,7 @@ class FolderCleaner:
                 for kept_workspace in await asyncio.to_thread(parts.workspaces.list_stored)
             }
             items = tuple(workspaces.keys() - self._items_still_open)[:_MAX_WORKSPACES_PER_CLEANUP]
-            ended = (await parts.bot.call(LIST, runs.List(items))).ended if items else ()
+            ended = (await parts.bot.call(LIST, List(items))).ended if items else ()
         except (Outage, OSError) as error:
             self._report_failed_pass(error)
             return

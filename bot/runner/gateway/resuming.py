@@ -14,6 +14,7 @@ from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.loops.watch import list_written_files
 from bot.runner.agents.progress import ProgramProgress
+from bot.runner.agents.supervised_program import ProgramEnding
 from bot.runner.blame.agent_errors import may_have_lost_gateway
 from bot.runner.gateway.address import find_gateway
 from bot.runner.gateway.watch import GatewayWatch
@@ -26,9 +27,7 @@ MAX_WAIT_SECONDS = 30 * 60
 """After this wait the agent is started although the probe still fails, since only the agent can refute the probe."""
 
 
-async def run_agent_through_outages(
-    launch_spec: LaunchSpec, prompt: str, progress: ProgramProgress
-) -> supervise.ProgramEnding:
+async def run_agent_through_outages(launch_spec: LaunchSpec, prompt: str, progress: ProgramProgress) -> ProgramEnding:
     """Run the agent as :func:`supervise.run_agent` does. ``progress`` gets the time and the cost of all its starts."""
     gateway = await asyncio.to_thread(find_gateway, launch_spec)
     if gateway is None:
@@ -49,7 +48,7 @@ class _ResumedRun:
         self._starts: list[ProgramProgress] = []
         """The time and the cost of each start that has ended."""
 
-    async def run_to_end(self, launch_spec: LaunchSpec, prompt: str) -> supervise.ProgramEnding:
+    async def run_to_end(self, launch_spec: LaunchSpec, prompt: str) -> ProgramEnding:
         progress = self._progress
         started_at = time.time()
         note = ""
@@ -76,7 +75,7 @@ class _ResumedRun:
                 self._limit_to_remainder(launch_spec) or launch_spec
             )  # A person may have changed a limit meanwhile.
 
-    async def _run_once(self, launch_spec: LaunchSpec, prompt: str) -> supervise.ProgramEnding:
+    async def _run_once(self, launch_spec: LaunchSpec, prompt: str) -> ProgramEnding:
         progress = self._progress
         watch_task = asyncio.create_task(self._watch.watch_silences(progress))
         try:
@@ -88,9 +87,7 @@ class _ResumedRun:
             )
             await cancel_and_wait(watch_task)
 
-    async def _was_cut_off(
-        self, ending: supervise.ProgramEnding, launch_spec: LaunchSpec, earlier_outage_count: int
-    ) -> bool:
+    async def _was_cut_off(self, ending: ProgramEnding, launch_spec: LaunchSpec, earlier_outage_count: int) -> bool:
         """Return whether the start that ended with ``ending`` has failed because the gateway was down."""
         watch = self._watch
         progress = self._progress

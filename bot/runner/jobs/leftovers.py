@@ -5,7 +5,7 @@ from collections.abc import AsyncIterator, Iterable, Mapping
 from contextlib import asynccontextmanager, closing, suppress
 
 from bot.runner.agents import launch, supervise
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.blame.probe import prepare_probe
 from bot.runner.folder import Folder, IssueFiles
 from bot.runner.parts import RunnerParts

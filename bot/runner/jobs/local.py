@@ -9,7 +9,7 @@ from functools import partial
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.record.looks import LOOK_KIND
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
 from bot.runner.github.pushes import TokenAccount

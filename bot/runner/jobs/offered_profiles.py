@@ -5,7 +5,7 @@ from collections.abc import Iterable
 
 import msgspec
 
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.github.pushes import TokenAccount
 from bot.runner.jobs import kinds
 from bot.runner.named_people import describe_named_people

@@ -9,7 +9,7 @@ from bot.basics.errors import OperationFailed
 from bot.record.plain import from_plain, to_plain
 from bot.record.readings import PROPOSAL_KINDS
 from bot.runner.agents.activity import ActivityTracker
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.connection import BotConnection
 from bot.runner.folder import IssueFiles
 from bot.runner.jobs.leftovers import use_job_files

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import RepoName
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.git.clone import BranchMissing
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.scratch_merge import try_merge
@@ -13,8 +13,8 @@ from bot.runner.git.work_folder import Copy, is_valid_copy_name
 from bot.runner.github.pulls import UnreadableRepository
 from bot.runner.github.remote import RemoteRepository
 from bot.runner.parts import RunnerEvent, RunnerParts
-from bot.runner_api import runs
 from bot.runner_api.operations import SIBLINGS
+from bot.runner_api.siblings import ListSiblings, SiblingRepositories, SiblingRepository
 
 _WITHHELD_REASON = (
     "ecos does not know it, or not all readers of {home} may read its code. "
@@ -101,19 +101,19 @@ class SiblingFetcher:
             self._report_notice_once("The profile's wrapper may hide the siblings: mount {sibling} in it.")
         return copies
 
-    async def _request_siblings(self, issues: Sequence[int]) -> runs.SiblingRepositories:
+    async def _request_siblings(self, issues: Sequence[int]) -> SiblingRepositories:
         """Ask the bot which siblings are allowed and which are withheld for the work on ``issues``."""
         profile = self._parts.profile
         configured_siblings = profile.get_siblings(self._repository)
-        request = runs.ListSiblings(profile.name, self._repository, tuple(issues), configured_siblings)
+        request = ListSiblings(profile.name, self._repository, tuple(issues), configured_siblings)
         return await self._parts.bot.call_or_raise_outage(SIBLINGS, request)
 
-    async def _select_siblings(self, issues: Sequence[int]) -> list[runs.SiblingRepository]:
+    async def _select_siblings(self, issues: Sequence[int]) -> list[SiblingRepository]:
         """Return the allowed siblings that have a usable and unique folder name, and report the others."""
         answer = await self._request_siblings(issues)
         for repository in answer.withheld:
             self._report_left_out(repository, _WITHHELD_REASON.format(home=self._repository))
-        by_name: dict[str, runs.SiblingRepository] = {}
+        by_name: dict[str, SiblingRepository] = {}
         for sibling in answer.allowed:
             name = sibling.repository.partition("/")[2]
             if not is_valid_copy_name(name):
@@ -127,7 +127,7 @@ class SiblingFetcher:
                 by_name[name.casefold()] = sibling
         return list(by_name.values())
 
-    async def fetch_copy(self, sibling: runs.SiblingRepository, branch: str) -> Sibling | None:
+    async def fetch_copy(self, sibling: SiblingRepository, branch: str) -> Sibling | None:
         """Fetch a repository that the bot has allowed, or return ``None`` if it is unreadable. Raises Outage."""
         name = RepoName(*sibling.repository.split("/"))
         try:

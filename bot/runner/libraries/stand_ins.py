@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from bot.basics.vocabulary import PinKind
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.git.project_files import read_project_files
 from bot.runner.libraries.history import LibraryHistory
 from bot.runner.libraries.siblings import Sibling

@@ -6,7 +6,7 @@ from copy import replace
 
 from bot.basics.vocabulary import RepoName
 from bot.runner.agents.local_sources import read_local_files
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.variables.gathering import list_secret_variables
 from bot.runner.git.author import DEFAULT_ADDRESS, UserCommitMaker
 from bot.runner.git.clone import ORIGIN_REF_PREFIX

@@ -4,7 +4,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
 from bot.basics.errors import Misconfigured
-from bot.runner.agents.profiles import AgentLaunchProfile, build_plain_profile
+from bot.runner.agents.profile import AgentLaunchProfile
+from bot.runner.agents.profiles import build_plain_profile
 from bot.runner.folder import Folder
 from bot.runner.profiles.recorded import load_recorded_profile
 from bot.runner_api.plan_pulls import PlanPull

@@ -9,14 +9,9 @@ from functools import partial
 from pathlib import Path
 
 from bot.basics.errors import Misconfigured, Outage
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.profile_keys import RepositorySteps
-from bot.runner.agents.profiles import (
-    AgentLaunchProfile,
-    load_accepted_tests,
-    load_profile,
-    locate_accepted_tests,
-    locate_user_profiles,
-)
+from bot.runner.agents.profiles import load_accepted_tests, load_profile, locate_accepted_tests, locate_user_profiles
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.profiles.renames import follow_renames_of_bot, keep_following_renames
 from bot.system.file_changes import watch_files

@@ -13,7 +13,7 @@ from bot.basics.errors import Outage
 from bot.basics.vocabulary import RepoName
 from bot.runner.agents import launch
 from bot.runner.agents.installed_programs import explain_hidden_programs
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.progress import ProgramProgress
 from bot.runner.agents.variables.gathering import list_missing_variables
 from bot.runner.blame import probe

@@ -3,11 +3,12 @@
 from collections.abc import Callable
 from pathlib import Path
 
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
 from bot.runner_api import runs
 from bot.runner_api.operations import ENROLL, LIST, SET
+from bot.runner_api.run_listing import List, Set
 from bot.system.terminal import substitute_program_name
 
 DEFAULT_DAILY_MINUTES = 240
@@ -21,11 +22,11 @@ async def enroll_profile(bot: BotConnection, profile: AgentLaunchProfile, tell: 
     A known profile keeps its limits, even if the user has removed the daily one. Raises Outage.
     """
     agent = profile.name
-    is_known = any(row.name == agent for row in (await bot.call(LIST, runs.List())).profiles)
+    is_known = any(row.name == agent for row in (await bot.call(LIST, List())).profiles)
     await bot.call(ENROLL, runs.Enroll(agent))
     if is_known or profile.script or "daily_minutes" in profile.limits:
         return
-    await bot.call(SET, runs.Set(agent, runs.ProfileLimits(daily_minutes=DEFAULT_DAILY_MINUTES)))
+    await bot.call(SET, Set(agent, runs.ProfileLimits(daily_minutes=DEFAULT_DAILY_MINUTES)))
     tell(
         substitute_program_name(
             f"{agent} works at most {DEFAULT_DAILY_MINUTES} minutes a day. "

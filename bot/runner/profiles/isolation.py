@@ -15,8 +15,9 @@ from bot.runner.agents.fence.choices import read_choices, save_isolation, save_o
 from bot.runner.agents.fence.disk import LocalDisk
 from bot.runner.agents.fence.mounts import build_fence
 from bot.runner.agents.launch import CannotStart, LaunchSpec, ProgramHidden
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.profile_keys import SharedPaths
-from bot.runner.agents.profiles import AgentLaunchProfile, ProfileLoader, load_profiles
+from bot.runner.agents.profiles import ProfileLoader, load_profiles
 from bot.runner.agents.sign_ins import AgentHome, explain_hidden_sign_in
 from bot.runner.gateway.address import find_gateway
 

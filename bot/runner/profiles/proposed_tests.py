@@ -16,13 +16,9 @@ from bot.config.policy import read_policy
 from bot.config.variables import read_variables_with_defaults
 from bot.github.port import GitHub
 from bot.runner.agents.accepted_tests import add_accepted_commands
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.profile_keys import RepositorySteps
-from bot.runner.agents.profiles import (
-    AgentLaunchProfile,
-    load_accepted_tests,
-    locate_accepted_tests,
-    locate_unproven_commands,
-)
+from bot.runner.agents.profiles import load_accepted_tests, locate_accepted_tests, locate_unproven_commands
 from bot.runner.agents.usable_programs import is_program_usable
 from bot.runner.github.pulls import UnreadableRepository
 from bot.runner.profiles.command_proposals import fetch_proposal

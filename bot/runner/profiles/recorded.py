@@ -7,7 +7,8 @@ from bot.basics.errors import Misconfigured
 from bot.config.variables import AGENT_VARIABLE, NO_AGENT
 from bot.record.looks import COPY_PROFILE
 from bot.record.reverts import REVERT_PROFILE
-from bot.runner.agents.profiles import AgentLaunchProfile, list_user_profile_names, load_profile, load_script
+from bot.runner.agents.profile import AgentLaunchProfile
+from bot.runner.agents.profiles import list_user_profile_names, load_profile, load_script
 from bot.runner.folder import Folder
 
 

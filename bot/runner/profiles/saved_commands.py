@@ -8,8 +8,9 @@ from bot.runner.agents.accepted_tests import replace_accepted_commands
 from bot.runner.agents.command_lines import format_command_lines, parse_command_lines
 from bot.runner.agents.known_secrets import gather_secrets
 from bot.runner.agents.launch import format_command
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.profile_keys import RepositorySteps
-from bot.runner.agents.profiles import AgentLaunchProfile, build_plain_profile, load_accepted_tests
+from bot.runner.agents.profiles import build_plain_profile, load_accepted_tests
 from bot.runner.folder import Folder
 from bot.runner.profiles.recorded import load_local_profile
 from bot.runner_api.preflight.report import CommandChange, ExpectedCommands

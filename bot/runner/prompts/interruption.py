@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 
 from bot.runner.agents.log import strip_control_characters
-from bot.runner.prompts.task import format_block_quote
+from bot.runner.prompts.quotes import format_block_quote
 
 _MAX_LISTED_FILES = 50
 _SECTION = """

@@ -1,24 +1,19 @@
 """Renders the prompt of an attempt from its task and the issue's context. Each line that others wrote is quoted."""
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from functools import partial
 
 from bot.basics.vocabulary import Language
 from bot.record.proof import UnpublishedChange
 from bot.runner.agents.output import SUMMARY_END_MARKER, SUMMARY_START_MARKER
-from bot.runner.prompts.noise import NoiseFilter, remove_footers
+from bot.runner.prompts.context import render_background_sections, render_earlier_work, render_request_sections
+from bot.runner.prompts.noise import NoiseFilter
 from bot.runner.prompts.publishing import describe_names, render_unpublished_section
+from bot.runner.prompts.quotes import format_block_quote, format_entry_heading, quote_issue, quote_texts
 from bot.runner.prompts.siblings import SiblingNote, render_siblings_section
 from bot.runner_api.agent_tools import (
-    BlockerEntry,
-    ContextEntry,
     ContextReport,
-    EarlierWorkEntry,
-    PullEntry,
-    QuestionEntry,
 )
-from bot.runner_api.pull_rows import FailedCheck, ReviewRow, format_comment_location
 from bot.system.terminal import substitute_program_name
 from bot.text.agent_reports import CHANGED_TESTS_PREFIX, NO_CHANGE_PREFIX
 from bot.text.templates import MessageTemplates
@@ -171,18 +166,6 @@ _EARLIER_DECISIONS_SECTION = """\
 
 The reviewer gets these too, so do not repeat them. If you change one, report that as a new decision.
 """
-_NEW_COMMENTS_SECTION = """\
-## New comments
-
-Maintainers wrote these, in this order, and no work has answered them yet.
-Act on each: it counts before the issue's text.
-If one is a question, needs no change, or is about other work of the plan, say so in your summary.
-"""
-_JOINED_BLOCKERS_REMARK = """\
-An issue that has joined a pull request is finished, and waits only for the merge. Build on its work.
-"""
-_QUESTION_KINDS = ("question", "not-planned")
-_EARLIER_WORK_LABELS = {"summary": "Summary of", "note": "Note on", "repair": "Summary of a repair of"}
 _CONFLICTS_SECTION = """\
 ## Conflicts
 
@@ -278,12 +261,12 @@ def render_prompt(situation: AttemptSituation, context: ContextReport) -> str:
         (
             task,
             "## The pull request\n" if situation.is_persons_pull else "## The issue\n",
-            *_quote_issue(context, noise),
-            *_render_request_sections(context, has_remarks=situation.has_remarks),
+            *quote_issue(context, noise),
+            *render_request_sections(context, has_remarks=situation.has_remarks),
             *(_render_findings_section(context) if situation.has_remarks else ()),
             *_render_workspace_sections(situation),
             *(_render_own_work_section(context) if situation.is_repair else ()),
-            *_render_background_sections(context, noise),
+            *render_background_sections(context, noise),
         )
     )
 
@@ -308,48 +291,6 @@ def _describe_tests(situation: AttemptSituation) -> str:
     commands = ", ".join(f"`{command}`" for command in situation.tests)
     rule = _ALL_MUST_PASS_RULE if situation.must_pass else _NO_NEW_FAILURE_RULE
     return f"The commit is tested in a fresh checkout, with {commands}.\n  {rule}"
-
-
-def render_vouched_context(context: ContextReport, *, with_questions: bool = False) -> Iterator[str]:
-    """Yield the issue, its plan and what maintainers have said, without the words of the agents that worked on it.
-
-    ``with_questions`` puts the author's question before each answer.
-    """
-    noise = NoiseFilter()
-    yield "## The issue\n"
-    yield from _quote_issue(context, noise)
-    requests = [*context.get("reviews", ()), *context.get("rejections", ())]
-    yield from _render_section(
-        "Changes that maintainers have requested",
-        [request for request in requests if request.get("origin") == "maintainer" and not request.get("is_settled")],
-        _render_review,
-    )
-    answers = _list_answers(context.get("questions", ()), with_questions=with_questions)
-    yield from _render_section("Maintainers' answers to the author", answers, _render_entry)
-    entries_by_heading: dict[str, Sequence[ContextEntry]] = {
-        "Maintainers' comments, the newest first": context.get("comments", ()),
-        "Maintainers' comments on the plan, the newest first": context.get("plan_comments", ()),
-    }
-    for heading, entries in entries_by_heading.items():
-        vouched = [entry for entry in entries if entry.get("origin") == "maintainer"]
-        yield from _render_section(heading, vouched, _render_entry)
-    yield from _render_section(
-        "The plan that it belongs to (other issues do the rest)",
-        context.get("plan"),
-        partial(_render_issue, noise=noise),
-    )
-
-
-def _list_answers(entries: Sequence[QuestionEntry], *, with_questions: bool) -> list[QuestionEntry]:
-    """List the maintainers' answers among ``entries``, in which each answer follows its question."""
-    answers: list[QuestionEntry] = []
-    question = None
-    for entry in entries:
-        if entry.get("kind") in _QUESTION_KINDS:
-            question = entry
-        elif entry.get("origin") == "maintainer":
-            answers += (question, entry) if question and with_questions else (entry,)
-    return answers
 
 
 def _render_workspace_sections(situation: AttemptSituation) -> Iterator[str]:
@@ -398,208 +339,19 @@ def _render_workspace_sections(situation: AttemptSituation) -> Iterator[str]:
 
 def _render_kept_work_section(work: KeptWork) -> Iterator[str]:
     yield _KEPT_WORK_SECTION.format(start=work.start[:12])
-    yield from _quote_texts("\n".join(work.paths[:_MAX_KEPT_PATHS]), is_cut=len(work.paths) > _MAX_KEPT_PATHS)
+    yield from quote_texts("\n".join(work.paths[:_MAX_KEPT_PATHS]), is_cut=len(work.paths) > _MAX_KEPT_PATHS)
 
 
 def _render_findings_section(context: ContextReport) -> Iterator[str]:
     if findings := context.get("findings"):
         yield _FINDINGS_SECTION
         for finding in findings:
-            yield _format_entry_heading(finding["kind"], finding["origin"], f"on {finding['on']}")
-            yield from _quote_texts(finding["text"], is_cut=finding.get("cut"))
+            yield format_entry_heading(finding["kind"], finding["origin"], f"on {finding['on']}")
+            yield from quote_texts(finding["text"], is_cut=finding.get("cut"))
 
 
 def _render_own_work_section(context: ContextReport) -> Iterator[str]:
     if own_work := context.get("own_work"):
         yield _OWN_WORK_SECTION
         for entry in own_work:
-            yield from _render_earlier_work(entry)
-
-
-def _render_request_sections(context: ContextReport, *, has_remarks: bool) -> Iterator[str]:
-    """Yield what is asked for besides the issue's text: new comments, failed checks and reviews."""
-    comments = (*context.get("comments", ()), *context.get("plan_comments", ()))
-    if new_comments := [entry for entry in comments if entry.get("unanswered")]:
-        yield _NEW_COMMENTS_SECTION
-        new_comments.reverse()  # Those of one second keep their order too.
-        for entry in sorted(new_comments, key=lambda entry: entry.get("at") or ""):
-            yield from _render_entry(entry)
-    yield from _render_section("Failed checks", [*enumerate(context.get("failed_checks", ()), 1)], _render_failed_check)
-    reviews = context.get("reviews", ())
-    yield from _render_section("Reviews", [row for row in reviews if not row.get("is_settled")], _render_review)
-    yield from _render_section(
-        "Earlier remarks and replies, the newest first. With no new remark or comment, the person insists on a change",
-        [row for row in reviews if row.get("is_settled") and has_remarks],
-        _render_review,
-    )
-
-
-def _render_background_sections(context: ContextReport, noise: NoiseFilter) -> Iterator[str]:
-    render_issue = partial(_render_issue, noise=noise)
-    comments = [entry for entry in context.get("comments", ()) if not entry.get("unanswered")]
-    plan_comments = [entry for entry in context.get("plan_comments", ()) if not entry.get("unanswered")]
-    yield from _render_section(
-        "Why earlier pull requests were closed without a merge, the newest first",
-        context.get("rejections"),
-        _render_review,
-    )
-    yield from _render_section("Questions and answers", context.get("questions"), _render_entry)
-    yield from _render_section("Comments, the newest first", comments, _render_entry)
-    yield from _render_section("Notes of earlier workers, the newest first", context.get("notes"), _render_entry)
-    yield from _render_section(
-        "The other issues of this pull request. The repair may concern any of them",
-        context.get("joined_issues"),
-        render_issue,
-    )
-    yield from _render_blockers_section(context)
-    yield from _render_section("The plan that it belongs to (not your task)", context.get("plan"), render_issue)
-    yield from _render_section(
-        "Maintainers' comments on that plan, the newest first. Keep to what they decide",
-        plan_comments,
-        _render_entry,
-    )
-    yield from _render_section("Pull requests", context.get("pull_requests"), partial(_render_pull, noise=noise))
-    yield from _render_section("Notes of sessions", context.get("session_notes"), _render_entry)
-    if context.get("left_out"):
-        yield f"Some entries were left out. `ecos context '{context['item']}' --size 100000` may show more.\n"
-
-
-def _render_section[Entry](
-    heading: str, entries: Sequence[Entry] | None, render_entry: Callable[[Entry], Iterator[str]]
-) -> Iterator[str]:
-    """Yield a section with ``entries``, or nothing if there are none."""
-    if entries:
-        yield f"## {heading}\n"
-        for entry in entries:
-            yield from render_entry(entry)
-
-
-def _render_failed_check(numbered: tuple[int, FailedCheck]) -> Iterator[str]:
-    number, check = numbered
-    pull = check.get("pull_request")
-    # Its name is foreign text, and so is the first line of the quotation.
-    yield _format_entry_heading(f"Check {number}", check.get("origin"), pull and f"on {pull}")
-    step = check.get("step")
-    lines = (check.get("name"), step and f"Failed step: {step}", check.get("url"), check.get("details_url"))
-    description = "\n".join(filter(None, lines))
-    yield from _quote_texts(description, check.get("text"), is_cut=check.get("cut"))
-
-
-def _render_review(review: ReviewRow) -> Iterator[str]:
-    place = review.get("issue") or review.get("pull_request")
-    yield _format_entry_heading(
-        review.get("by"),
-        review.get("origin"),
-        review.get("verdict"),
-        review.get("at"),
-        place and f"on {place}",
-        review.get("unanswered") and "not answered yet",
-    )
-    location = format_comment_location(review) if review.get("path") else None
-    text = remove_footers(review.get("text") or "")
-    yield from _quote_texts(location, review.get("hunk"), text, is_cut=review.get("cut"))
-
-
-def _render_blockers_section(context: ContextReport) -> Iterator[str]:
-    """Yield each blocker with the summary and notes of its workers, and then the repairs of their pull requests."""
-    blockers = context.get("blockers")
-    if not blockers:
-        return
-    earlier_work = context.get("earlier_work", [])
-    yield "## What it depends on\n"
-    if any("joined_pull_requests" in blocker for blocker in blockers):
-        yield _JOINED_BLOCKERS_REMARK
-    shown_issues = {issue.get("item") for issue in context.get("joined_issues", ())}
-    for blocker in blockers:
-        name = blocker.get("item")
-        own_work = [entry for entry in earlier_work if entry["on"] == name]
-        yield from _render_blocker(blocker, own_work, with_title=name not in shown_issues)
-    names = {blocker.get("item") for blocker in blockers}
-    for entry in earlier_work:
-        if entry["on"] not in names:
-            yield from _render_earlier_work(entry)
-
-
-def _render_blocker(
-    blocker: BlockerEntry, earlier_work: Sequence[EarlierWorkEntry], *, with_title: bool
-) -> Iterator[str]:
-    joined_pulls = " and ".join(blocker.get("joined_pull_requests", ()))
-    pull = blocker.get("pull_request")
-    yield _format_entry_heading(
-        blocker.get("item"),
-        f"joined {joined_pulls}" if joined_pulls else blocker.get("state"),
-        blocker.get("by"),
-        blocker.get("origin"),
-        pull and f"finished by {pull}",
-    )
-    title = blocker.get("title") if with_title else None
-    yield from _quote_texts(title, blocker.get("text"), is_cut=blocker.get("cut"))
-    for entry in earlier_work:
-        yield from _render_earlier_work(entry)
-    note = blocker.get("last_note")
-    if note and not any(entry["kind"] == "note" for entry in earlier_work):
-        yield _format_entry_heading("Its last note", note.get("by"), note.get("origin"))
-        yield from _quote_texts(note.get("text"), is_cut=note.get("cut"))
-
-
-def _render_earlier_work(entry: EarlierWorkEntry) -> Iterator[str]:
-    label = _EARLIER_WORK_LABELS.get(entry["kind"], entry["kind"])
-    yield _format_entry_heading(f"{label} {entry['on']}", entry.get("by"), entry.get("origin"))
-    yield from _quote_texts(entry.get("text"), is_cut=entry.get("cut"))
-
-
-def _render_pull(pull: PullEntry, noise: NoiseFilter) -> Iterator[str]:
-    reasons = ", ".join(pull.get("needs_repair") or ())
-    yield _describe_entry(pull, reasons and f"needs repair: {reasons}")
-    title = None if pull.get("title") in noise.shown_titles else pull.get("title")
-    yield from _quote_texts(title, pull.get("text"), is_cut=pull.get("cut"))
-
-
-def _render_issue(issue: ContextEntry, noise: NoiseFilter) -> Iterator[str]:
-    yield _describe_entry(issue)
-    yield from _quote_issue(issue, noise)
-
-
-def _quote_issue(issue: ContextEntry | ContextReport, noise: NoiseFilter) -> Iterator[str]:
-    description = noise.filter_description(issue.get("text") or "")
-    title = noise.filter_title(issue.get("title") or "", description)
-    if noise.is_copied_above(description):
-        yield from _quote_texts(title, is_cut=False)
-        yield "It says only what the issue above quotes from it.\n"
-    else:
-        yield from _quote_texts(title, description, is_cut=issue.get("cut"))
-
-
-def _render_entry(entry: ContextEntry) -> Iterator[str]:
-    """Yield a comment, a question or a note."""
-    yield _describe_entry(entry)
-    yield from _quote_texts(remove_footers(entry.get("text") or ""), is_cut=entry.get("cut"))
-
-
-def _describe_entry(entry: ContextEntry, remark: str = "") -> str:
-    """Return the heading of an item, a comment, a question or a note. ``remark`` ends it."""
-    return _format_entry_heading(
-        entry.get("item"),
-        entry.get("on"),  # of a comment on a plan
-        entry.get("kind"),  # of a question or a session's note
-        entry.get("state"),
-        entry.get("by"),
-        entry.get("origin"),
-        entry.get("at"),
-        remark,
-    )
-
-
-def _format_entry_heading(*parts: object) -> str:
-    """Return a heading that lists those of ``parts`` that are not empty."""
-    return f"### {', '.join(str(part) for part in parts if part)}\n"
-
-
-def _quote_texts(*texts: str | None, is_cut: bool | None) -> Iterator[str]:
-    """Yield one quotation that has each of ``texts`` as a paragraph, or nothing if all are empty."""
-    if text := "\n\n".join(filter(None, texts)):
-        yield format_block_quote(text + (" … (cut)" if is_cut else ""))
-
-
-def format_block_quote(text: str) -> str:
-    return "".join(f"> {line}".rstrip() + "\n" for line in text.splitlines())
+            yield from render_earlier_work(entry)

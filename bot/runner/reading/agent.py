@@ -7,9 +7,10 @@ from itertools import takewhile
 
 from bot.record.draft import CrewFault
 from bot.record.readings import ANSWER_FILE, ReadingInput, ReadingResult
-from bot.runner.agents import launch, supervise
+from bot.runner.agents import launch
 from bot.runner.agents.cost_estimate import estimate_cost
 from bot.runner.agents.progress import ProgramProgress
+from bot.runner.agents.supervised_program import ProgramEnding
 from bot.runner.blame.probe import does_probe_fail_alike
 from bot.runner.gateway.resuming import run_agent_through_outages
 from bot.runner.git.program import Git
@@ -108,7 +109,7 @@ class ReadingAgent:
             return result
         return replace(result, fault=CrewFault.AGENT_FAILED, detail=ending.detail)
 
-    async def _does_probe_fail_alike(self, launch_spec: launch.LaunchSpec, ending: supervise.ProgramEnding) -> bool:
+    async def _does_probe_fail_alike(self, launch_spec: launch.LaunchSpec, ending: ProgramEnding) -> bool:
         """Give the agent the trivial task, as an attempt does, and return whether that fails like ``ending``."""
         if (run_spec := self._allot_next_run(launch_spec)) is None:
             return False

@@ -14,7 +14,8 @@ from bot.runner.agents.installed_programs import digest_installed_programs, expl
 from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.local_sources import read_local_files
 from bot.runner.agents.log import TAIL_CHARACTERS, strip_control_characters
-from bot.runner.agents.profiles import AgentLaunchProfile, locate_user_profiles
+from bot.runner.agents.profile import AgentLaunchProfile
+from bot.runner.agents.profiles import locate_user_profiles
 from bot.runner.agents.variables.gathering import list_command_conditions
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.tree_entries import inspect_files

@@ -3,7 +3,7 @@
 from contextlib import closing
 from pathlib import Path
 
-from bot.app.wiring import open_ledger
+from bot.app.adapters import open_ledger
 from bot.config.folder import get_ledger_path
 from bot.consensus.pbft.committee import Committee
 from bot.consensus.pbft.ed25519 import Ed25519Keys

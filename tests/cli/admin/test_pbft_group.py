@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.app.wiring import open_ledger
+from bot.app.adapters import open_ledger
 from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import Index, Instant, Term
 from bot.cli.main import main

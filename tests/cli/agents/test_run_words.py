@@ -5,7 +5,7 @@ import pytest
 from bot.basics.vocabulary import DAY
 from bot.cli.agents.run_control import _describe_run_state, _render_profile
 from bot.record.clients import AgentAttemptEnding
-from bot.runner_api.runs import List, RunRow
+from bot.runner_api.run_listing import List, RunRow
 from tests.features.agents.runs.run_harness import PROFILE, RunHarness
 
 

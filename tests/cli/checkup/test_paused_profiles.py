@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.runner_api import runs
+from bot.runner_api.run_listing import Set
 from tests.features.agents.runs.run_harness import PROFILE, RunHarness
 
 pytestmark = pytest.mark.slow
@@ -13,8 +13,8 @@ def test_doctor_warns_of_a_paused_profile_until_it_is_resumed(ecos, monkeypatch)
     monkeypatch.setattr("bot.cli.doctor.command.recover_state", lambda _: harness.state)
     warning = f"warn   profiles: {PROFILE} is paused. `ecos run resume {PROFILE}` ends the pause."
 
-    harness.ask(runs.Set(PROFILE, paused=True))
+    harness.ask(Set(PROFILE, paused=True))
     assert warning in ecos("doctor").out
 
-    harness.ask(runs.Set(PROFILE, paused=False))
+    harness.ask(Set(PROFILE, paused=False))
     assert "is paused" not in ecos("doctor").out

@@ -9,8 +9,8 @@ from bot.features.oversight.awareness.news.tracker import LASTING_AFTER
 from bot.features.pulls.merging.request.arguments import RequestMerge
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
-from bot.runner_api import runs
 from bot.runner_api.agent_tools import Ask
+from bot.runner_api.run_listing import Set
 from tests.cli.notify.harness import DASHBOARD, Phone
 from tests.features.agents.runs.joint_harness import WEB, JointHarness
 from tests.features.agents.runs.run_harness import PROFILE, WAZAA, RunHarness
@@ -110,7 +110,7 @@ def test_own_pause_and_a_persons_pull_request_give_no_message():
     harness = RunHarness()
     phone = Phone(harness)
 
-    harness.ask(runs.Set(PROFILE, paused=True))
+    harness.ask(Set(PROFILE, paused=True))
     harness.act(acts.OpenPull("anna", WAZAA, "By hand", ""))
     harness.settle()
 

@@ -9,7 +9,7 @@ import pytest
 from bot.cli.client.ledger import LedgerView
 from bot.features.oversight.awareness.needs import collect_needs
 from bot.findings.kinds import FindingKind
-from bot.runner_api import runs
+from bot.runner_api.run_listing import Set
 from tests.cli.conftest import Ecos
 from tests.features.agents.runs.run_harness import PROFILE, RunHarness
 from tests.features.oversight.awareness.digest_harness import add_stalled_dependency
@@ -45,7 +45,7 @@ def test_brief_lists_items_needing_attention_as_of_last_log_entry(ecos: Ecos, mo
 
 def test_brief_with_since_option_still_lists_paused_agent_profile(ecos, monkeypatch):
     harness = RunHarness()
-    harness.ask(runs.Set(PROFILE, paused=True))
+    harness.ask(Set(PROFILE, paused=True))
     log = nullcontext(LedgerView(harness.history, harness.state))
     monkeypatch.setattr("bot.cli.plans.brief.open_ledger_view", lambda _: log)
     assert f"ecos run resume {PROFILE}" in ecos("brief", "--since").out

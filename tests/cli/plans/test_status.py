@@ -6,7 +6,7 @@ from contextlib import nullcontext
 import pytest
 
 from bot.cli.client.ledger import LedgerView
-from bot.cli.plans import brief, status
+from bot.cli.plans import brief, status, status_overview
 from bot.cli.scan import screen
 from bot.lab.sandbox import acts
 from bot.orchestrator.why.waits import IN_PROGRESS_REASON, OFFLINE_REASON, PendingWork
@@ -71,6 +71,7 @@ def test_blocked_plan_says_what_it_waits_for(show):
 def show_on_terminal(ecos, monkeypatch):
     """Return a function that returns, as one line, what ``ecos status`` shows on a terminal while a bot runs."""
     monkeypatch.setattr(status, "is_stdout_terminal", lambda: True)
+    monkeypatch.setattr(status_overview, "is_stdout_terminal", lambda: True)
     monkeypatch.setattr(status, "fetch_bot_report", lambda _: {"running": True})
 
     def show_status(harness, *arguments):
@@ -123,7 +124,7 @@ def test_overview_shows_pending_writes_only_if_they_are_held_up(show_on_terminal
 
     def show_wait(age, why, *arguments):
         wait = PendingWork(BacklogKind.UPDATES, 1, wall_clock() - age, why)
-        monkeypatch.setattr(status, "list_pending_work", lambda *_: [wait])
+        monkeypatch.setattr(status_overview, "list_pending_work", lambda *_: [wait])
         return show_on_terminal(harness, *arguments)
 
     assert "1 update" not in show_wait(0, IN_PROGRESS_REASON)

@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
+from bot.app.adapters import ReplicaAdapters
 from bot.app.lifecycle import run_replica
-from bot.app.wiring import ReplicaAdapters
 from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import Permission, Visibility
 from bot.config.folder import get_settings_path

@@ -10,7 +10,7 @@ from bot.basics.vocabulary import DAY, RepoName
 from bot.cli.standalone.usage import build_budget_without_bot, read_usage_today, save_usage_today
 from bot.features.agents.runs.turn import TurnCause
 from bot.lab.sandbox import acts
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS, ProfileAccount, ProfilePause
 from bot.state.feature_tables.bookings import Usage
 from bot.state.model import State

@@ -10,8 +10,8 @@ from dataclasses import dataclass, field
 from itertools import cycle
 from pathlib import Path
 
+from bot.app.adapters import ReplicaAdapters, ReplicaTimeouts
 from bot.app.lifecycle import Running, run_replica
-from bot.app.wiring import ReplicaAdapters, ReplicaTimeouts
 from bot.basics.vocabulary import DAY
 from bot.cli.admin.group_init import init_group, parse_seat
 from bot.cluster.group.founding import GroupFolder

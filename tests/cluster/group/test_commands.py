@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.app.wiring import open_ledger
+from bot.app.adapters import open_ledger
 from bot.basics.errors import Misconfigured
 from bot.cli.main import main
 from bot.cluster.group.ownership import ensure_ledger_owner

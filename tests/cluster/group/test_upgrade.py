@@ -7,7 +7,7 @@ from copy import replace
 import pytest
 
 from bot import __version__
-from bot.app.wiring import ReplicaAdapters
+from bot.app.adapters import ReplicaAdapters
 from bot.basics.errors import NewerLedger
 from bot.basics.vocabulary import HOUR, Duration, Instant
 from bot.cluster.group.roster import GROUP_ENTRY_KEY

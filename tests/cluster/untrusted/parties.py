@@ -7,8 +7,9 @@ from copy import replace
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from bot.app.adapters import ReplicaAdapters, ReplicaTimeouts
 from bot.app.lifecycle import Running, run_replica
-from bot.app.wiring import Bot, ReplicaAdapters, ReplicaTimeouts
+from bot.app.wiring import Bot
 from bot.cluster.group.founding import GroupFolder
 from bot.cluster.untrusted.founding import write_member_files
 from bot.cluster.untrusted.service import PbftService

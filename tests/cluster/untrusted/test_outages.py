@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.app.wiring import ReplicaAdapters
+from bot.app.adapters import ReplicaAdapters
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import DAY, Duration, Instant
 from bot.cluster.group.status import has_pbft_quorum

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.app.wiring import ReplicaAdapters
+from bot.app.adapters import ReplicaAdapters
 from bot.basics.vocabulary import Duration
 from bot.github.port import Call, GitHub, Outcome
 from bot.github.writes.task import WriteTimeouts

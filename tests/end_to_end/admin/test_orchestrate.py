@@ -14,7 +14,7 @@ import httpx2
 import pytest
 
 from bot.api.shared_socket import SharedSocket
-from bot.app.wiring import open_ledger
+from bot.app.adapters import open_ledger
 from bot.cli.orchestrate import child, folder
 from bot.cluster.group.local import LocalGroup
 from bot.config.folder import find_ledger_to_read, get_ledger_path, get_local_group_path

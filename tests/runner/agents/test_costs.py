@@ -5,7 +5,7 @@ import sys
 
 import pytest
 
-from bot.runner.agents import supervise
+from bot.runner.agents import supervised_program
 from bot.runner.agents.cost_estimate import estimate_cost
 from bot.runner.agents.progress import ProgramProgress
 from bot.runner.agents.supervise import run_agent
@@ -45,7 +45,7 @@ def test_run_without_a_report_costs_like_the_earlier_ones_and_at_most_its_allowa
 async def test_acp_agent_costs_nothing_before_its_prompt_and_then_what_it_has_reported(
     tmp_path, monkeypatch, *, last_step, ending, report, dollars
 ):
-    monkeypatch.setattr(supervise, "_POLL_SECONDS", 0.01)
+    monkeypatch.setattr(supervised_program, "_POLL_SECONDS", 0.01)
     command = [sys.executable, "-S", "-c", _AGENT, last_step, ending, *report.split()]
     job = build_agent_job(tmp_path, command=command, acp=True, silence="2s" if ending == "silent" else "1m")
     progress = ProgramProgress()

@@ -4,9 +4,11 @@ import pytest
 
 from bot.lab.runs.lab import PROFILE
 from bot.runner.agents.dollar_warning import build_dollar_limit_warning
-from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
+from bot.runner.agents.profile import AgentLaunchProfile
+from bot.runner.agents.profiles import load_profile
 from bot.runner_api import runs
 from bot.runner_api.operations import SET
+from bot.runner_api.run_listing import Set
 from tests.runner.machine import machine as machine
 
 
@@ -36,6 +38,6 @@ async def test_runner_stops_warning_of_the_profiles_dollars_once_a_command_has_l
 
     assert await count_warnings_of_start() == 1
 
-    await machine.parts.bot.call(SET, runs.Set(PROFILE, runs.ProfileLimits(minutes=30)))
+    await machine.parts.bot.call(SET, Set(PROFILE, runs.ProfileLimits(minutes=30)))
 
     assert await count_warnings_of_start() == 0

@@ -12,10 +12,11 @@ from bot.runner.agents.fence.bubblewrap import iter_arguments
 from bot.runner.agents.fence.mounts import Fence
 from bot.runner.agents.known_secrets import gather_secrets
 from bot.runner.agents.launch import BubblewrapFailed, CannotStart, LaunchSpec
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.profile_keys import RepositorySteps, SharedPaths
-from bot.runner.agents.profiles import AgentLaunchProfile, _resolve_reviewer, load_profile
+from bot.runner.agents.profiles import _resolve_reviewer, load_profile
 from bot.runner.agents.progress import ProgramProgress
-from bot.runner.agents.supervise import find_reason_to_stop
+from bot.runner.agents.stop_rule import find_reason_to_stop
 from bot.runner.attempt.reviewing.review_run import hand_to_reviewer
 from bot.toolchains.project_command import ProjectCommand, place_in_root
 

@@ -11,8 +11,9 @@ from bot.basics.errors import Misconfigured
 from bot.config.document import parse_document
 from bot.runner.agents import profile_keys
 from bot.runner.agents.launch import CannotStart
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.profile_keys import parse_repositories
-from bot.runner.agents.profiles import AgentLaunchProfile, list_user_profile_names, load_profile, load_profiles
+from bot.runner.agents.profiles import list_user_profile_names, load_profile, load_profiles
 from bot.runner_api import runs as arguments
 from bot.toolchains.project_command import place_in_root
 from tests.runner.agents.jobs import build_agent_job

@@ -15,6 +15,7 @@ from bot.lab.runs.lab import PROFILE, TOKEN
 from bot.runner_api import runs
 from bot.runner_api.operations import SET
 from bot.runner_api.preflight.report import SearchRequest
+from bot.runner_api.run_listing import Set
 from tests.end_to_end.process import ecos, spawn_ecos
 from tests.runner.planning_harness import Planner, open_planner
 
@@ -69,7 +70,7 @@ async def test_agent_script_of_the_manual_answers_with_commands(finder):
 async def test_agent_corrects_its_answer_without_a_token_and_within_the_daily_limit(finder):
     planner = finder.planner
     bot = planner.machine.parts.bot
-    await bot.call(SET, runs.Set(PROFILE, runs.ProfileLimits(daily_attempts=1)))
+    await bot.call(SET, Set(PROFILE, runs.ProfileLimits(daily_attempts=1)))
     planner.script(ANSWER.replace('"web"', '"elsewhere"'), ANSWER)
     planner.machine.configure(wrapper=("env", "WRAPPED=yes"), test=(("missing-program",),))
 

@@ -14,7 +14,7 @@ from bot.record.readings import ANSWER_FILE, ReadingInput
 from bot.runner.agents.activity import ActivityTracker
 from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.progress import ProgramProgress
-from bot.runner.agents.supervise import ProgramEnding
+from bot.runner.agents.supervised_program import ProgramEnding
 from bot.runner.gateway import resuming, watch
 from bot.runner.gateway.address import Gateway
 from bot.runner.git.program import Git

@@ -13,7 +13,7 @@ from bot.lab.runs.lab import PROFILE, USER, shop
 from bot.lab.sandbox import acts
 from bot.messaging.jsonrpc import Nothing
 from bot.orchestrator.jobs.job import Readiness
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner_api.drops import DropIssue
 from bot.runner_api.jobs import TakeJob
 from bot.runner_api.operations import TAKE_JOB

@@ -25,6 +25,7 @@ from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import PROFILE, Event, Lab, Runner, run_lab
 from bot.runner_api import runs
 from bot.runner_api.operations import ENROLL, SET
+from bot.runner_api.run_listing import Set
 from bot.system.tasks import cancel_and_wait
 from tests.runner.kills import agent
 from tests.runner.kills.bots import run_bots_in_processes
@@ -134,7 +135,7 @@ async def set_limits(lab: Lab, limits: Mapping[str, Any]) -> None:
     """
     client = lab.stage.client(local_bot.read_terminal_token(lab.environment()))
     await client.call(ENROLL, runs.Enroll(PROFILE))
-    await client.call(SET, runs.Set(PROFILE, runs.ProfileLimits(**limits)))
+    await client.call(SET, Set(PROFILE, runs.ProfileLimits(**limits)))
 
 
 def open_issues(lab: Lab, kind: str) -> tuple[list[str], list[str]]:

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 import pytest
 
 from bot.runner.agents.launch import LaunchSpec
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.local_files import FileContent, LocalFile, LocalFiles, UnplacedFile
 from bot.runner.github.remote import RemoteRepository

@@ -11,8 +11,8 @@ from bot.basics.vocabulary import Language, RepoName
 from bot.features.oversight.preflight.in_proposal.texts import render_preflight
 from bot.lab.runs.lab import REVIEWER, USER
 from bot.lab.sandbox import acts
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.profile_keys import RepositorySteps, SharedPaths
-from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.github.pushes import fetch_branch_activity
 from bot.runner.local_files import supply
 from bot.runner.local_files.supply import supply_local_files

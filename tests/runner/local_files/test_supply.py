@@ -6,8 +6,8 @@ from unittest.mock import AsyncMock
 import pytest
 
 from bot.record.looks import COPY_PROFILE
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.profile_keys import RepositorySteps
-from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.local_files import LocalFiles
 from bot.runner.github.pushes import CommitAccounts

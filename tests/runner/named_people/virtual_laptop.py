@@ -17,7 +17,7 @@ from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
 from bot.record.clients import AgentAttemptEnding
 from bot.record.merge_tests import RepositoryPattern
 from bot.record.plain import from_plain, to_plain
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.github.pushes import TokenAccount
 from bot.runner.named_people import describe_named_people
 from bot.runner.prompts.task import AttemptSituation, render_prompt

@@ -5,7 +5,7 @@ from copy import replace
 from pathlib import Path
 from types import SimpleNamespace
 
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.folder import Folder
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.git.project_files import read_project_files

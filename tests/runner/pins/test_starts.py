@@ -8,7 +8,7 @@ from bot.basics.vocabulary import RepoName
 from bot.lab.runs.lab import USER
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from tests.runner.pins.harness import APP_ISSUE, APP_PULL, LIBRARY_ISSUE, LIBRARY_PULL, PLAN, open_pinned_plan
 from tests.toolchains.kits.uv import UvKit
 

@@ -12,7 +12,7 @@ from bot.basics.vocabulary import Duration
 from bot.cli.client import remote
 from bot.config.user_token import build_user_auth
 from bot.lab.runs.lab import PROFILE, TOKEN, Lab
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.attempt.executor import AttemptExecutor
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder

@@ -20,7 +20,7 @@ from bot.lab.git_hosting.push_rules import PushRules
 from bot.lab.runs.lab import PROFILE, run_lab, shop
 from bot.lab.sandbox.shapes.pull import branch_of
 from bot.record.clients import NOT_STARTED_ENDINGS, AgentAttemptEnding
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.attempt.judge import MAX_PUSH_TRIES
 from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.toolchains.project_command import place_in_root

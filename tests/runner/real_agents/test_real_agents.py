@@ -17,7 +17,8 @@ from bot.basics.vocabulary import IssueRef, RepoName
 from bot.features.agents.runs.operations import TOGETHER
 from bot.lab.runs.lab import PROFILE, USER, shop
 from bot.lab.sandbox import acts
-from bot.runner.agents.profiles import AgentLaunchProfile, load_profile
+from bot.runner.agents.profile import AgentLaunchProfile
+from bot.runner.agents.profiles import load_profile
 from bot.runner.blame import probe
 from bot.runner.gateway import resuming
 from bot.runner.profiles.check import check_agent
@@ -25,6 +26,7 @@ from bot.runner.slots import AgentRunner
 from bot.runner_api import runs
 from bot.runner_api.agent_tools import Context
 from bot.runner_api.operations import CONTEXT, LIST, SET
+from bot.runner_api.run_listing import List, Set
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 from tests.runner.planning_harness import build_answer, open_planner
 from tests.runner.real_agents.gateway import KEY, MCP_NOTE, SHELL_NOTE, CuriousGateway, ImpatientGateway, serve_model
@@ -104,7 +106,7 @@ async def check_profile(machine, gateway, profile, variables=()):
 
 
 async def assert_paused_without_an_attempt(machine):
-    listing = await machine.parts.bot.call(LIST, runs.List())
+    listing = await machine.parts.bot.call(LIST, List())
     assert listing.profiles[0].paused
     assert [(row.attempts, row.needs) for row in listing.runs] == [(0, None)]
     assert machine.lab.pulls() == {}
@@ -259,7 +261,7 @@ async def test_interrupted_kilo_is_charged_its_real_cost(machine, gateway, endin
     }[ending]
     # Kilo leaves the step that a stop interrupts out of its cost, so one step comes before it.
     gateway.commands = ("true", last_command)
-    await machine.parts.bot.call(SET, runs.Set(PROFILE, limits=runs.ProfileLimits(dollars=5)))
+    await machine.parts.bot.call(SET, Set(PROFILE, limits=runs.ProfileLimits(dollars=5)))
 
     running = asyncio.create_task(run_once(machine))
     if ending == "stopped":
@@ -267,7 +269,7 @@ async def test_interrupted_kilo_is_charged_its_real_cost(machine, gateway, endin
         machine.lab.act(acts.Comment(USER, API, 1, "/ecos stop"))
 
     assert await running == [ending]
-    (run,) = (await machine.parts.bot.call(LIST, runs.List())).runs
+    (run,) = (await machine.parts.bot.call(LIST, List())).runs
     assert 0 < run.dollars < 1
 
 
@@ -288,7 +290,7 @@ async def test_looping_kilo_is_stopped_within_twenty_calls_and_its_fallback_fini
         assert await run_once(machine, attempts=3) == ["looped", "pull-request"]
 
     call_count = len(calls.read_text("utf-8"))
-    dollars = {row.name: row.dollars for row in (await machine.parts.bot.call(LIST, runs.List())).profiles}
+    dollars = {row.name: row.dollars for row in (await machine.parts.bot.call(LIST, List())).profiles}
     print(f"Kilo made {call_count} equal calls. Dollars: {dollars}")
     assert 3 <= call_count <= 20
     assert dollars[PROFILE] > dollars["second"] > 0

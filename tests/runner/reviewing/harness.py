@@ -6,10 +6,11 @@ import shlex
 from copy import replace
 
 from bot.lab.runs.lab import PROFILE
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.attempt.executor import AttemptExecutor
 from bot.runner_api import runs
 from bot.runner_api.operations import LIST, NEXT
+from bot.runner_api.run_listing import List
 from tests.runner.joining_harness import get_pull, run_git
 from tests.runner_calls import EVERYBODY
 
@@ -100,7 +101,7 @@ class ReviewedWork:
         return await self.finish(attempt, attempt.run())
 
     async def fetch_run(self):
-        return (await self.machine.parts.bot.call(LIST, runs.List())).runs[0]
+        return (await self.machine.parts.bot.call(LIST, List())).runs[0]
 
     def read_published_files(self, item=ITEM):
         """Return the files in which the pull request differs from its base."""

@@ -9,6 +9,7 @@ from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
 from bot.runner_api.operations import ENROLL, SET
+from bot.runner_api.run_listing import Set
 from bot.system.locks import FileLock
 from bot.system.tasks import cancel_and_wait
 from tests.runner.joining_harness import get_pull, plan_together, plan_two_issues
@@ -160,7 +161,7 @@ async def test_work_is_published_as_not_reviewed_if_the_reviewer_fails(work, fau
     work.script([STUB], [script], **keys.get(fault, {}))
     if fault == "is paused":
         await work.machine.parts.bot.call(ENROLL, runs.Enroll("critic"))
-        await work.machine.parts.bot.call(SET, runs.Set("critic", paused=True))
+        await work.machine.parts.bot.call(SET, Set("critic", paused=True))
     review = await work.publish(dollars=0.25 if fault == "has no money" else 2)
     assert review.failure == ("limit" if fault == "has no money" else "failed")
     run = await work.fetch_run()

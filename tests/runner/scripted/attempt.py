@@ -10,6 +10,7 @@ from msgspec import structs
 from bot.basics.vocabulary import IssueRef, RepoName
 from bot.record.proof import BrokenFile, FileCheck, FileFault, ModelReview, ReviewFailure, ReviewObjection
 from bot.runner.agents import supervise
+from bot.runner.agents.supervised_program import ProgramEnding
 from bot.runner.attempt import judge, work_tests
 from bot.runner.attempt.executor import AttemptExecutor
 from bot.runner.attempt.reviewing.review_run import ReviewRun
@@ -173,7 +174,7 @@ class ScriptedAttempt:
         if work != "-":
             self.workspace.record.commit = work
         self.repository.parts.get_agent_summary(self.job).save_message(summary)
-        return supervise.ProgramEnding(
+        return ProgramEnding(
             kind or "exited",
             f"the agent has {kind}",
             self.output,

@@ -7,7 +7,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.attempt import work_tests
 from bot.runner.folder import Folder
 from bot.runner.git import workflows

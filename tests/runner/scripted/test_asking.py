@@ -9,7 +9,7 @@ import pytest
 from bot.record.draft import CrewFault
 from bot.record.readings import ReadingResult
 from bot.runner.agents.launch import LaunchSpec
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.attempt.reviewing import review_run
 from bot.runner.attempt.reviewing.agent_files import is_agent_file
 from bot.runner.attempt.reviewing.booking import NotReviewed

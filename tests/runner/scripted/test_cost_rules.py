@@ -6,7 +6,8 @@ Without one, the bot charges the attempt's whole allowance.
 import pytest
 
 from bot.runner.agents import supervise
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
+from bot.runner.agents.supervised_program import ProgramEnding
 from bot.runner.attempt.reviewing import mending
 from bot.runner.blame import failure_judge
 from bot.runner.blame.agent_errors import build_agent_failure_signature
@@ -45,7 +46,7 @@ async def test_silent_agent_is_free_only_if_it_did_nothing_and_fails_a_trivial_t
     attempt, monkeypatch, *, work, reported, is_outage, dollars
 ):
     async def fall_silent(job, *_):
-        return build_agent_failure_signature(supervise.ProgramEnding("silent", "the agent has silent", ""), job)
+        return build_agent_failure_signature(ProgramEnding("silent", "the agent has silent", ""), job)
 
     start_agents(attempt, monkeypatch, reported)
     monkeypatch.setattr(failure_judge, "run_probe", fall_silent if is_outage else returning(None))

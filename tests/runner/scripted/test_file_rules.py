@@ -4,7 +4,7 @@ import pytest
 
 from bot.findings.judged_commit import JudgedCommit
 from bot.record.proof import BrokenFile, CommitProof, FileCheck, FileFault
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.attempt.work_files import add_remaining_faults
 from tests.runner.scripted.repository import TOKEN
 

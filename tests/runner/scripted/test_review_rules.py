@@ -8,7 +8,7 @@ import pytest
 from bot.record.draft import CrewFault
 from bot.record.proof import ModelReview, ReviewFailure
 from bot.runner import meter
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.attempt.reviewing.review_run import ReviewRun
 from bot.runner.folder import SavedAttempt
 from bot.runner.saved_reviews import SavedReviews, WorkBeforeMend

@@ -21,7 +21,7 @@ from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.results import CommandRun, SuiteRun
 from bot.runner.testing.set_up import SetUpRun
 from bot.runner_api.merge_tests import UserTestJob
-from bot.runner_api.runs import SiblingRepository
+from bot.runner_api.siblings import SiblingRepository
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.sources import NAMESAKE_WARNING
 from bot.toolchains.toolchain import Link, ProjectFiles

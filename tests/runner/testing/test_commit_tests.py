@@ -8,9 +8,10 @@ import pytest
 
 from bot.runner.agents import supervise
 from bot.runner.agents.launch import CannotStart, LaunchSpec
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.profile_keys import RepositorySteps
-from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.agents.suite_command import SuiteCommandEnding
+from bot.runner.agents.supervised_program import ProgramEnding
 from bot.runner.agents.unproven_commands import UnprovenCommands
 from bot.runner.testing import command_runs, commit_tests
 from bot.runner.testing.baselines import Baseline
@@ -38,7 +39,7 @@ def build_tester(monkeypatch, folder, endings, *, are_proposed=False, link=None)
         kinds = endings.get(commands[0].words[0])
         if kinds == ["missing"]:
             raise CannotStart("no such program")
-        return supervise.ProgramEnding(kinds.pop(0) if kinds else "exited")
+        return ProgramEnding(kinds.pop(0) if kinds else "exited")
 
     async def run_test_command(job, command):
         ending = await run_commands(job, "", [command])

@@ -6,8 +6,8 @@ from types import SimpleNamespace
 
 import pytest
 
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.profile_keys import RepositorySteps, SharedPaths
-from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.agents.unproven_commands import UnprovenCommands
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.local_files import LocalFiles

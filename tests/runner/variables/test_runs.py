@@ -8,8 +8,8 @@ import pytest
 from bot.basics.vocabulary import RepoName
 from bot.lab.runs.lab import REVIEWER, USER, run_lab, shop
 from bot.lab.sandbox import acts
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.profile_keys import SharedPaths
-from bot.runner.agents.profiles import AgentLaunchProfile
 from bot.runner.agents.progress import ProgramProgress
 from bot.runner.agents.supervise import run_agent, run_commands
 from bot.runner.jobs.kinds.preflight import check_machine

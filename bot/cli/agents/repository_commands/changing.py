@@ -19,12 +19,9 @@ from bot.config.installation import is_in_agent_run
 from bot.features.oversight.preflight.operations import SEARCH
 from bot.runner.agents.command_lines import parse_command_lines
 from bot.runner.agents.known_secrets import gather_secrets
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.profile_keys import RepositorySteps
-from bot.runner.agents.profiles import (
-    AgentLaunchProfile,
-    build_plain_profile,
-    locate_accepted_tests,
-)
+from bot.runner.agents.profiles import build_plain_profile, locate_accepted_tests
 from bot.runner.profiles.recorded import list_likely_profile_names, load_local_profile
 from bot.runner.profiles.saved_commands import find_overriding_file, save_typed_commands
 from bot.runner_api.preflight.jobs import name_search

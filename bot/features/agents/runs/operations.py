@@ -8,7 +8,7 @@ from bot.features.agents.runs.head_tests.arguments import AskForHeadTest
 from bot.features.agents.runs.service.handlers import RunService
 from bot.features.agents.runs.service.jobs.head_tests import ask_for_head_test
 from bot.features.agents.runs.workflows import arguments as workflows
-from bot.runner_api import consent, drops
+from bot.runner_api import consent, drops, inspection
 from bot.runner_api import runs as types
 
 
@@ -26,7 +26,7 @@ RUNNER = CallerRight.RUNNER
 
 IS_PLAN = Operation(
     name="runs.is_plan",
-    params=types.IsPlan,
+    params=inspection.IsPlan,
     result=bool,
     handler=lambda bot: _get_run_service(bot).is_plan,
     effect=READS,
@@ -35,8 +35,8 @@ IS_PLAN = Operation(
 )
 INSPECT = Operation(
     "runs.inspect",
-    types.Inspect,
-    types.InspectionResult,
+    inspection.Inspect,
+    inspection.InspectionResult,
     lambda bot: _get_run_service(bot).inspect_issues,
     READS,
     slow=True,

@@ -6,7 +6,7 @@ from copy import replace
 
 from bot.config.variables import is_credential
 from bot.runner.agents.environment import FIXED_VARIABLES, select_base_variables
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.source_variables import has_password, is_source_variable
 from bot.runner.agents.variables.references import Reference, iter_references
 from bot.runner.agents.variables.rule import Recipient, UserVariables, grant_variables, has_secret

@@ -11,7 +11,7 @@ import yaml
 from bot.basics.toml import load_toml
 from bot.config.lenient_text import decode_for_search
 from bot.runner.agents.fence.layouts import VARIABLES_BY_MOVABLE_FOLDER
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.system.small_files import read_small_file
 from bot.text.file_secrets import read_variables
 from bot.text.jsonc import parse_jsonc_object

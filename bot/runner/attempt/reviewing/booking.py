@@ -10,7 +10,7 @@ import msgspec
 from bot.basics.errors import Outage
 from bot.record.draft import CrewFault
 from bot.record.proof import ModelReview, ReviewFailure
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.meter import WorkStopped, run_metered, try_report
 from bot.runner.parts import RunnerParts

@@ -9,8 +9,9 @@ from bot.basics.vocabulary import Language
 from bot.findings.of_commits import has_objections
 from bot.findings.wording import word_file_faults
 from bot.record.proof import FileCheck, ModelReview
-from bot.runner.agents import launch, supervise
+from bot.runner.agents import launch
 from bot.runner.agents.log import add_to_log
+from bot.runner.agents.supervised_program import ProgramEnding
 from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.attempt.intent import record_summary
 from bot.runner.attempt.refusals import Refusals
@@ -23,7 +24,7 @@ from bot.runner.git.push_errors import ContentRefused
 from bot.runner.git.workspace import Workspace
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
-from bot.runner.prompts.task import format_block_quote
+from bot.runner.prompts.quotes import format_block_quote
 from bot.runner.publishing.pushed_work import sanitize_text
 from bot.runner.saved_reviews import SavedReviews, WorkBeforeMend
 from bot.runner_api.agent_tools import ContextReport
@@ -194,7 +195,7 @@ class MendingChance:
 
     async def _run_author(
         self, workspace: Workspace, surroundings: Surroundings, context: ContextReport, complaints: Complaints
-    ) -> supervise.ProgramEnding:
+    ) -> ProgramEnding:
         summary = self._summary.read_report(self._spec.repair_number).summary
         self._summary.begin(self._spec.repair_number, continues_work=True)
         set_up = await self._tester.set_up_workspace(workspace, surroundings)
@@ -216,7 +217,7 @@ class MendingChance:
         await self._claim.ensure_still_valid()
         return ending
 
-    async def _waive_cost_of_outage(self, launch_spec: launch.LaunchSpec, ending: supervise.ProgramEnding) -> None:
+    async def _waive_cost_of_outage(self, launch_spec: launch.LaunchSpec, ending: ProgramEnding) -> None:
         """Keep an author that has not reached its model from being charged the rest of the issue's money."""
         progress = self._claim.progress
         if progress.dollars is not None or launch_spec.dollars is None or ending.kind in ("limit", "looped"):

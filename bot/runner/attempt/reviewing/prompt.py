@@ -12,8 +12,9 @@ from bot.record.proof import (
     ModelReview,
 )
 from bot.record.readings import ANSWER_FILE, INPUT_FOLDER
+from bot.runner.prompts.context import render_vouched_context
+from bot.runner.prompts.quotes import format_block_quote
 from bot.runner.prompts.siblings import SiblingNote, render_siblings_section
-from bot.runner.prompts.task import format_block_quote, render_vouched_context
 from bot.runner.testing.wording import take_last_lines
 from bot.runner_api.agent_tools import ContextReport
 from bot.text.agent_reports import DECISION_PREFIX

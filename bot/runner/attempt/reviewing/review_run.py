@@ -9,7 +9,7 @@ from bot.basics.vocabulary import Language
 from bot.record.proof import MAX_PROOF_ROWS, ModelReview
 from bot.runner.agents.known_secrets import gather_secrets
 from bot.runner.agents.launch import LaunchSpec
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.attempt.reviewing.agent_files import reset_agent_files
 from bot.runner.attempt.reviewing.asking import ask_until_valid, name_answer_file
 from bot.runner.attempt.reviewing.change import ReviewedChange, copy_without_message, count_lines, read_change

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from bot.record.readings import ANSWER_FILE
 from bot.runner.jobs.command_finder.answer import MAX_COMMANDS, MAX_NOTE_CHARS
-from bot.runner.prompts.task import format_block_quote
+from bot.runner.prompts.quotes import format_block_quote
 from bot.runner_api.preflight.report import CommandResult
 from bot.runner_api.preflight.texts import describe_command_result
 

@@ -8,7 +8,7 @@ from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.record.proof import ModelReview, ReviewFailure
 from bot.runner.agents import launch
 from bot.runner.agents.log import add_to_log
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.attempt.reviewing.asking import ask_until_valid, name_answer_file
 from bot.runner.attempt.reviewing.booking import NotReviewed
 from bot.runner.git.fresh_checkout import BaseCommit

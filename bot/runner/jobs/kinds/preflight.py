@@ -19,12 +19,8 @@ from bot.github.objects import GitHubShape
 from bot.github.port import Call
 from bot.github.shared_reads import MAX_READERS_AT_ONCE
 from bot.runner.agents.installed_programs import explain_hidden_programs
-from bot.runner.agents.profiles import (
-    AgentLaunchProfile,
-    UnknownScript,
-    build_plain_profile,
-    load_profiles,
-)
+from bot.runner.agents.profile import AgentLaunchProfile
+from bot.runner.agents.profiles import UnknownScript, build_plain_profile, load_profiles
 from bot.runner.agents.usable_programs import is_program_usable
 from bot.runner.agents.variables.gathering import list_missing_variables
 from bot.runner.git.clone import BareClone

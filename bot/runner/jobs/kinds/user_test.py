@@ -25,7 +25,7 @@ from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.judging import CommitJudge, Judgement
 from bot.runner.testing.results import SuiteRun
 from bot.runner_api.merge_tests import MAX_NAMED_FAILURES, ReportUserTest, UserTestJob
-from bot.runner_api.runs import SiblingRepository
+from bot.runner_api.siblings import SiblingRepository
 
 _CHECKOUT_NAME = "user"
 _OUTCOME_TEXTS = {"passed": "has no new failure", "failed": "fails"}

@@ -5,9 +5,9 @@ from collections.abc import Iterator
 from bot.basics.vocabulary import Language
 from bot.record.readings import INPUT_FOLDER
 from bot.runner.agents.launch import format_command
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.prompts.noise import NoiseFilter
-from bot.runner.prompts.task import format_block_quote
+from bot.runner.prompts.quotes import format_block_quote
 from bot.runner_api.plan_reviews import PlanReviewJob
 
 PLAN_FILE = "plan.md"

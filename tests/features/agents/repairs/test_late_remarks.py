@@ -8,6 +8,7 @@ from bot.features.agents.tools import comment_handover
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
+from bot.runner_api.run_listing import Set
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.repairs import list_repair_causes
 from tests.dashboard.visitor import Visitor, parse_form_fields
@@ -202,6 +203,6 @@ def test_repair_that_only_waits_for_its_push_does_not_settle_a_later_remark():
     job = start_repair(harness)
     harness.end(job, AgentAttemptEnding.PUSH_FAILED)
     make_remark(harness, "command", job)
-    harness.ask(runs.Set(PROFILE, paused=False))  # That ends the wait after the fault.
+    harness.ask(Set(PROFILE, paused=False))  # That ends the wait after the fault.
 
     assert finish_work(harness, harness.job(), seconds=0).has_late_remark

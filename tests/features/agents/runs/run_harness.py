@@ -10,6 +10,7 @@ from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
 from bot.record.clients import AgentAttemptEnding
 from bot.record.policy import Policy
 from bot.runner_api import runs
+from bot.runner_api.run_listing import List, RunListing, Set
 from tests.features.agents.claims.harness import AGENTS, MINUTE, AgentHarness
 from tests.replica.harness import build_seeded_store, build_test_policy, parse_issue_name
 from tests.replica.virtual import SimulationSettings
@@ -50,7 +51,7 @@ class RunHarness(AgentHarness):
 
     def limit(self, **limits: Any) -> None:
         """Set limits for the profile, as the operator."""
-        self.ask(runs.Set(PROFILE, runs.ProfileLimits(**limits)))
+        self.ask(Set(PROFILE, runs.ProfileLimits(**limits)))
 
     def build_next_request(self, slot: int = 1, **more: Any) -> runs.Next:
         """Build the request with which ``slot`` asks for its next job."""
@@ -99,9 +100,9 @@ class RunHarness(AgentHarness):
         self.act(self.build_open_pull_act(job, number))
         self.settle()
 
-    def listing(self) -> runs.RunListing:
+    def listing(self) -> RunListing:
         """Return the list of all runs and profiles."""
-        result: runs.RunListing = self.ask(runs.List())
+        result: RunListing = self.ask(List())
         return result
 
 

@@ -7,6 +7,7 @@ import pytest
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
+from bot.runner_api.run_listing import Set
 from tests.features.agents.runs.run_harness import NUMBER, PROFILE, WAZAA, RunHarness, start_polling
 
 pytestmark = pytest.mark.slow
@@ -34,7 +35,7 @@ def test_failed_commit_signing_pauses_the_profile_and_costs_money_but_no_attempt
     row = harness.listing().runs[0]
     assert row.ending == "signing"
 
-    harness.ask(runs.Set(PROFILE, paused=False))
+    harness.ask(Set(PROFILE, paused=False))
     assert harness.job().dollars_left == 3
 
 
@@ -48,7 +49,7 @@ def test_bug_uses_up_no_attempt_and_is_listed(ending: str) -> None:
     row = harness.listing().runs[0]
     assert row.ending == ending
 
-    harness.ask(runs.Set(PROFILE, paused=False))
+    harness.ask(Set(PROFILE, paused=False))
     assert harness.job().attempt == 2
 
 

@@ -13,6 +13,7 @@ from bot.record.clients import AgentAttemptEnding as Ending
 from bot.record.clients import ApiTokenGrant
 from bot.record.policy import Agent
 from bot.runner_api import runs
+from bot.runner_api.run_listing import Set
 from tests.features.agents.claims.harness import AGENT_REPOS
 from tests.features.agents.runs.requests_harness import STRICT
 from tests.features.agents.runs.run_harness import NUMBER, POLICY, PROFILE, RunHarness
@@ -86,7 +87,7 @@ def test_person_is_asked_if_the_fallback_cannot_take_over_after_all(obstacle):
     harness = FallbackHarness()
     assert not harness.end(harness.job(), Ending.CRASHED).asked
     if obstacle == "paused":
-        harness.ask(runs.Set(SECOND, paused=True))
+        harness.ask(Set(SECOND, paused=True))
     else:
         harness.fallbacks = ()
 
@@ -131,7 +132,7 @@ def test_remark_on_the_fallbacks_pull_request_finds_an_agent_at_once(is_paused, 
     harness = FallbackHarness()
     harness.end(harness.job(), Ending.LOOPED)
     harness.deliver(harness.job())
-    harness.ask(runs.Set(SECOND, paused=is_paused))
+    harness.ask(Set(SECOND, paused=is_paused))
     harness.comment_and_settle("anna", harness.issue, "/ecos repair round it")
     harness.connect_runner()
 

@@ -10,6 +10,7 @@ from bot.features.agents.runs.service.issue_selector import _name_visible_issues
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
+from bot.runner_api.run_listing import List, Set
 from tests.features.agents.claims.harness import MINUTE, build_grant
 from tests.features.agents.runs.run_harness import PROFILE, RunHarness, start_polling
 from tests.runner_calls import EVERYBODY
@@ -44,7 +45,7 @@ def test_status_says_whether_a_runner_asks_for_work():
 def test_status_does_not_take_the_agent_of_a_token_for_a_profile():
     harness = RunHarness()
 
-    (profile,) = harness.run(harness.request(build_grant("ada"), runs.List())).profiles
+    (profile,) = harness.run(harness.request(build_grant("ada"), List())).profiles
 
     assert [*_render_profile(profile)][-1].endswith("run `ecos run` with the token of ada.")
 
@@ -70,7 +71,7 @@ def test_status_does_not_say_that_a_busy_runner_waits():
 def test_status_names_what_holds_up_the_runner_in_the_words_of_the_dry_run(cause):
     harness = RunHarness()
     if cause == "pause":
-        harness.ask(runs.Set(PROFILE, paused=True))
+        harness.ask(Set(PROFILE, paused=True))
     else:
         harness.end(harness.job(), AgentAttemptEnding.NO_PROGRAM)
     message = harness.next().message

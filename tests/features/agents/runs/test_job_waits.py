@@ -11,7 +11,8 @@ from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api.drops import DropIssue, FollowDrop
 from bot.runner_api.jobs import OfferedProfile, TakeJob
-from bot.runner_api.runs import Enroll, List
+from bot.runner_api.run_listing import List
+from bot.runner_api.runs import Enroll
 from bot.state.feature_tables.job_waits import JOB_WAITS
 from tests.features.agents.claims.harness import MINUTE, build_grant
 from tests.features.agents.runs.joint_harness import JointHarness

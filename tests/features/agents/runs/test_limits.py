@@ -11,6 +11,7 @@ from bot.lab.sandbox import acts
 from bot.messaging.events.formats import format_timestamp
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
+from bot.runner_api.run_listing import Set
 from tests.features.agents.claims.harness import MINUTE, build_grant
 from tests.features.agents.runs.run_harness import NUMBER, PROFILE, RunHarness
 
@@ -99,7 +100,7 @@ def test_sign_in_and_quota_errors_pause_the_profile_and_use_no_attempt() -> None
     harness.end(harness.job(), AgentAttemptEnding.SIGN_IN, seconds=1)
     assert "not signed in" in harness.next().message
 
-    harness.run(harness.request(build_grant(PROFILE), runs.Set(PROFILE, paused=False)))
+    harness.run(harness.request(build_grant(PROFILE), Set(PROFILE, paused=False)))
     assert harness.job().dollars_left == 1
 
 
@@ -119,17 +120,17 @@ def test_machine_failures_put_only_that_runner_into_exponential_backoff() -> Non
 
 def test_agent_can_only_lower_limits_and_stored_limits_override_the_profile_file() -> None:
     harness = RunHarness()
-    harness.ask(runs.Set(PROFILE, runs.ProfileLimits(minutes=10), paused=True))
+    harness.ask(Set(PROFILE, runs.ProfileLimits(minutes=10), paused=True))
     for lifting in (
-        runs.Set(PROFILE, runs.ProfileLimits(minutes=11)),
-        runs.Set(PROFILE, unset=("minutes",)),
-        runs.Set(PROFILE, paused=False),
+        Set(PROFILE, runs.ProfileLimits(minutes=11)),
+        Set(PROFILE, unset=("minutes",)),
+        Set(PROFILE, paused=False),
     ):
         with pytest.raises(UserMistake, match="can only lower"):
             harness.run(harness.request(build_grant(PROFILE), lifting))
-    harness.run(harness.request(build_grant("ada"), runs.Set(PROFILE, runs.ProfileLimits(minutes=1))))
-    harness.run(harness.request(build_grant(PROFILE), runs.Set(PROFILE, runs.ProfileLimits(minutes=5))))
-    harness.ask(runs.Set(PROFILE, paused=False))
+    harness.run(harness.request(build_grant("ada"), Set(PROFILE, runs.ProfileLimits(minutes=1))))
+    harness.run(harness.request(build_grant(PROFILE), Set(PROFILE, runs.ProfileLimits(minutes=5))))
+    harness.ask(Set(PROFILE, paused=False))
 
     assert harness.job(limits=runs.ProfileLimits(minutes=500)).seconds_left == 300
 

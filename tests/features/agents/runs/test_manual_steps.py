@@ -10,6 +10,7 @@ from bot.features.oversight.awareness.ranking import list_signals
 from bot.lab.sandbox import acts
 from bot.runner_api import runs
 from bot.runner_api.agent_tools import Claim, Next, Ready
+from bot.runner_api.inspection import Inspect
 from bot.work.manual_steps import MANUAL_STEP_LABEL
 from bot.work.runnable import list_issues_to_request
 from tests.features.agents.runs.joint_harness import API, WEB, JointHarness
@@ -43,7 +44,7 @@ def test_no_agent_gets_a_manual_step_even_after_a_request_to_run_it(policy):
     assert not harness.call("ada", Next(plan=harness.plan))["ok"]
     assert harness.call("ada", Ready(plan=harness.plan))["ready"] == []
     assert not harness.call("ada", Claim(step))["ok"]
-    assert harness.ask(runs.Inspect(harness.plan)).issues == ()
+    assert harness.ask(Inspect(harness.plan)).issues == ()
     with pytest.raises(UserMistake, match="is a step for a person"):
         harness.ask(runs.Request(step, PROFILE))
 

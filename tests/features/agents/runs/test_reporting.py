@@ -17,6 +17,7 @@ from bot.github.writes.marker import strip_marker
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
+from bot.runner_api.run_listing import Set
 from tests.features.agents.claims.harness import AGENTS, MINUTE
 from tests.features.agents.claims.holds_harness import render_brief_lines
 from tests.features.agents.runs.run_harness import NUMBER, PROFILE, WAZAA, RunHarness
@@ -185,7 +186,7 @@ def test_brief_reports_a_runner_failure_until_the_next_job_starts(ending: AgentA
     assert said in render_brief_lines(harness)[0]
     assert compute_runner_metrics(harness)["attempts"] is None
 
-    harness.ask(runs.Set(PROFILE, paused=False))
+    harness.ask(Set(PROFILE, paused=False))
     harness.job()
     assert not any("runner" in line for line in render_brief_lines(harness))
 

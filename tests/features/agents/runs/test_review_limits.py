@@ -6,6 +6,7 @@ from bot.record.clients import AgentAttemptEnding
 from bot.record.draft import CrewFault
 from bot.runner_api import runs
 from bot.runner_api.reviews import BeginReview
+from bot.runner_api.run_listing import Set
 from tests.features.agents.claims.harness import MINUTE, build_grant
 from tests.features.agents.runs.review_harness import begin_review, get_profile_row, report_review
 from tests.features.agents.runs.run_harness import PROFILE, RunHarness
@@ -91,7 +92,7 @@ def test_pause_of_the_reviewer_stops_its_review_and_refuses_the_next():
     job = harness.job()
     begin_review(harness, job, reviewer="critic")
 
-    harness.ask(runs.Set("critic", paused=True))
+    harness.ask(Set("critic", paused=True))
 
     assert not report_review(harness, job, 5, is_last=False)
     assert begin_review(harness, job, name="second", reviewer="critic").fault is CrewFault.AGENT_PAUSED

@@ -15,6 +15,7 @@ from bot.record.clients import AgentAttemptEnding, ApiTokenGrant
 from bot.record.policy import AgentRules
 from bot.runner_api import agent_tools as tools
 from bot.runner_api import runs
+from bot.runner_api.run_listing import Set
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
 from tests.features.agents.claims.harness import MINUTE
@@ -135,7 +136,7 @@ def test_heartbeat_response_stops_an_interrupted_job_without_using_an_attempt(
         "close": lambda: harness.act_and_settle(acts.CloseIssue, "anna", issue),
         "delete": lambda: harness.act_and_settle(acts.DeleteIssue, "anna", issue),
         "assign": lambda: harness.act_and_settle(acts.Assign, "anna", issue, "tom"),
-        "pause": lambda: harness.ask(runs.Set(PROFILE, paused=True)),
+        "pause": lambda: harness.ask(Set(PROFILE, paused=True)),
         "capacity": lambda: harness.request_staffing(ProfileChange(PROFILE, capacity="0")),
         "overtake": lambda: harness.act(replace(harness.build_open_pull_act(job), by="tom", head="mine")),
         "block": lambda: harness.comment_and_settle("anna", issue, "Depends on #31"),

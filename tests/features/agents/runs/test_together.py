@@ -12,6 +12,7 @@ from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import agent_tools as tools
 from bot.runner_api import runs
+from bot.runner_api.siblings import ListSiblings
 from bot.state.feature_tables.accounts import get_profile_account
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import ClaimHolder
@@ -282,7 +283,7 @@ def test_sibling_repository_uses_the_joint_branch_once_the_blocker_is_committed(
     crew.settle()
     crew.join(crew.job())
     job = crew.job()
-    (sibling,) = crew.ask(runs.ListSiblings(PROFILE, job.repository, (job.number,))).allowed
+    (sibling,) = crew.ask(ListSiblings(PROFILE, job.repository, (job.number,))).allowed
     assert sibling.branch == job.joint.branch
 
 

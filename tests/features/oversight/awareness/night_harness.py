@@ -11,6 +11,7 @@ from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
 from bot.runner_api.agent_tools import Ask
+from bot.runner_api.run_listing import Set
 from bot.state.feature_tables.claims import find_closing_pull
 from tests.features.agents.claims.harness import MINUTE
 from tests.features.agents.runs.joint_harness import API, WEB, JointHarness, get_short_item_name
@@ -95,7 +96,7 @@ class Night(JointHarness):
             case "runner":
                 self.has_runner = False
             case "pause":
-                self.ask(runs.Set(PROFILE, paused=True))
+                self.ask(Set(PROFILE, paused=True))
             case "limit":
                 self.limit(daily_attempts=1)
             case "pull limit":
@@ -177,7 +178,7 @@ class Night(JointHarness):
             self.wait(5 * MINUTE)
             self.comment_and_settle("anna", item, "/ecos approve-text")
         elif f"ecos run resume {PROFILE}" in text:
-            self.ask(runs.Set(PROFILE, paused=False))
+            self.ask(Set(PROFILE, paused=False))
         elif "--daily-attempts N" in text:
             self.limit(daily_attempts=100)
         elif "--open-pull-requests N" in text:

@@ -11,6 +11,7 @@ from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
 from bot.runner_api.agent_tools import Ask
+from bot.runner_api.run_listing import Set
 from bot.work.manual_steps import MANUAL_STEP_LABEL
 from tests.dashboard.night_harness import NightHarness, Work, play_night
 from tests.dashboard.visitor import Visitor, parse_form_fields
@@ -41,17 +42,17 @@ def test_plan_goes_from_work_through_its_review_and_a_repair_to_its_merge():
     night.do_next_issue()
     night.connect_runner()
     assert read_position(night) == ("at-work", "1 of 2 ready for review")
-    night.ask(runs.Set(PROFILE, paused=True))
+    night.ask(Set(PROFILE, paused=True))
     assert read_position(night) == ("review", "1 of 2 ready for review", "1 waiting for you")
-    night.ask(runs.Set(PROFILE, paused=False))
+    night.ask(Set(PROFILE, paused=False))
     night.do_next_issue()
     usage = sum_plan_usage(night.get_item_id(night.plan), view(night).work)
     assert format_headline(read_stage(night), usage) == "2 of 2 ready for review · 12 min · $1.00"
 
     night.comment_and_settle("anna", night.pulls[WEB], "/ecos repair round half to even")
-    night.ask(runs.Set(PROFILE, paused=True))
+    night.ask(Set(PROFILE, paused=True))
     assert read_stage(night).condition == "stands-still"
-    night.ask(runs.Set(PROFILE, paused=False))
+    night.ask(Set(PROFILE, paused=False))
     job = night.job()
     assert read_position(night) == ("at-work", "1 of 2 ready for review")
     night.join(job)

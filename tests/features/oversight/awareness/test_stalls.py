@@ -20,6 +20,7 @@ from bot.record.clients import AgentAttemptEnding
 from bot.record.plain import to_plain
 from bot.runner_api import runs
 from bot.runner_api.activity import Activity
+from bot.runner_api.run_listing import Set
 from bot.state.feature_tables.ci_runs import MAX_WAIT_FOR_CHECKS
 from tests.choice import mark_long_except
 from tests.dashboard.visitor import Visitor
@@ -153,7 +154,7 @@ def test_work_can_go_on_after_a_fault_but_not_during_a_persons_pause():
     harness = RunHarness()
     harness.end(harness.job(), AgentAttemptEnding.QUOTA)
     assert harness.listing().can_go_on
-    harness.ask(runs.Set(PROFILE, paused=True))
+    harness.ask(Set(PROFILE, paused=True))
     assert not harness.listing().can_go_on
 
 

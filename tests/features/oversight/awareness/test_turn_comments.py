@@ -14,8 +14,8 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultSchedule, WebhookRates
 from bot.orchestrator.say.mention import find_login_to_mention
 from bot.record.clients import AgentAttemptEnding
-from bot.runner_api import runs
 from bot.runner_api.agent_tools import Ask
+from bot.runner_api.run_listing import Set
 from tests.dashboard.night_harness import NightHarness, Work
 from tests.features.agents.runs.joint_harness import WEB, JointHarness
 from tests.features.agents.runs.run_harness import POLICY, PROFILE, WAZAA, RunHarness
@@ -139,7 +139,7 @@ def test_turn_gets_no_comment(reason):
         harness.comment_and_settle("anna", harness.plan, "/ecos mute")
     if reason == "paused":
         harness.end(harness.job(), AgentAttemptEnding.STOPPED)
-        harness.ask(runs.Set(PROFILE, paused=True))
+        harness.ask(Set(PROFILE, paused=True))
 
     harness.wait(3 * LASTING_AFTER)
 

@@ -8,7 +8,7 @@ from bot.basics.vocabulary import Language
 from bot.cli.agents.repository_commands.printing import format_base_test
 from bot.dashboard.starting.command_rows import list_repository_rows
 from bot.features.oversight.preflight.in_proposal.texts import render_preflight
-from bot.runner.agents.profiles import AgentLaunchProfile
+from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.profiles.saved_commands import describe_commands
 from bot.runner.testing.base_results import describe_suite_run

@@ -15,6 +15,7 @@ from bot.orchestrator.say.wording import format_minute
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
 from bot.runner_api.agent_tools import Claim, Context, Done, Next, Ready
+from bot.runner_api.inspection import Inspect
 from tests.dashboard.visitor import Visitor
 from tests.features.agents.claims.group import GroupHarness
 from tests.features.agents.claims.harness import MINUTE
@@ -155,7 +156,7 @@ def test_issue_opened_during_a_sleep_can_be_inspected_right_after_waking():
     new = laptop.create_issue("anna", "WAZAA", "New")
     laptop.sleep(NIGHT)
 
-    (issue,) = laptop.ask(runs.Inspect(new)).issues
+    (issue,) = laptop.ask(Inspect(new)).issues
     assert issue.title == "New"
 
 

@@ -13,8 +13,8 @@ import httpx2
 import pytest
 from structlog.testing import capture_logs
 
+from bot.app.adapters import ReplicaAdapters
 from bot.app.lifecycle import run_replica
-from bot.app.wiring import ReplicaAdapters
 from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import HOUR, Instant, RepoName
 from bot.cli.output.redaction import SecretRedactor, list_secret_settings

@@ -46,6 +46,7 @@ from bot.orchestrator.runtime.freshness import StalenessSummary
 from bot.record.clients import AgentAttemptEnding, ApiTokenGrant
 from bot.record.policy import Agent
 from bot.runner_api import drops as drop_types
+from bot.runner_api import inspection, run_listing, siblings
 from bot.runner_api import pins as pin_arguments
 from bot.runner_api import runs as types
 from bot.runner_api.agent_tools import Context
@@ -140,7 +141,7 @@ class RunService:
             await self._calls.submit_and_await_decision(AgentChanged(params.profile, Agent(params.profile)))
         return params.profile
 
-    async def is_plan(self, caller: Caller, params: types.IsPlan) -> bool:
+    async def is_plan(self, caller: Caller, params: inspection.IsPlan) -> bool:
         """Return whether the named item is a plan rather than a single issue.
 
         A runner asks only once, so that a plan whose parts are removed never becomes its work.
@@ -148,12 +149,12 @@ class RunService:
         item = await self._resolve_item_when_fresh(caller, params.item)
         return is_plan(item, caller.build_work_model())
 
-    async def inspect_issues(self, caller: Caller, params: types.Inspect) -> types.InspectionResult:
+    async def inspect_issues(self, caller: Caller, params: inspection.Inspect) -> inspection.InspectionResult:
         """Describe what the named issue, or each issue of the named plan, lacks before an agent may take it."""
         item = await self._resolve_item_when_fresh(caller, params.item)
         issues = list_issues_to_run(item, caller.build_work_model())
         candidates = [await requesting.describe_candidate(caller, issue) for issue in issues]
-        return types.InspectionResult(caller.state.policy.agent_rules.runner_label, tuple(candidates))
+        return inspection.InspectionResult(caller.state.policy.agent_rules.runner_label, tuple(candidates))
 
     async def _resolve_item_when_fresh(self, caller: Caller, reference: str) -> IssueId:
         """Resolve a reference to an item once ecos has caught up with GitHub, since the item may be new.
@@ -227,11 +228,13 @@ class RunService:
         ]
         return types.DryRunResult(preview.jobs, preview.message, tuple(contexts))
 
-    async def list_runs(self, caller: Caller, params: types.List) -> types.RunListing:
+    async def list_runs(self, caller: Caller, params: run_listing.List) -> run_listing.RunListing:
         can_go_on = self._progress.can_work_go_on(caller.build_work_model(), self.collect_live_facts())
         return listing.build_listing(caller, params, self.known_runners, self.reports, can_go_on)
 
-    async def list_sibling_repositories(self, caller: Caller, params: types.ListSiblings) -> types.SiblingRepositories:
+    async def list_sibling_repositories(
+        self, caller: Caller, params: siblings.ListSiblings
+    ) -> siblings.SiblingRepositories:
         return await list_siblings(await build_agent_caller_for_dry_run(caller, params.profile), params)
 
     async def list_private_dependencies(
@@ -275,7 +278,7 @@ class RunService:
         budget = build_budget(caller.holder.agent, caller.state, caller.ports.now())
         return budget.find_backoff(params.runner, repo) is not None
 
-    async def set_limits(self, caller: Caller, params: types.Set) -> types.ProfileRow:
+    async def set_limits(self, caller: Caller, params: run_listing.Set) -> run_listing.ProfileRow:
         """Change the limits of a profile, or pause or resume it, and return its updated row."""
         by_agent = caller.grant != OPERATOR_GRANT
         profile = caller.holder.agent if by_agent else require_registered_profile(caller, params.profile)

@@ -12,7 +12,7 @@ from bot.features.agents.runs.service.reports import ReportStore
 from bot.features.agents.runs.service.units import convert_settings_to_limits
 from bot.messaging.events.formats import format_timestamp
 from bot.messaging.tokens import OPERATOR_GRANT
-from bot.runner_api import runs as types
+from bot.runner_api import run_listing
 from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS, find_booking
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt, Run, find_intervention_reason
 from bot.state.feature_tables.bookings import MICROS_PER_DOLLAR, Usage
@@ -21,8 +21,8 @@ from bot.work.status import is_open_in_served_repo
 
 
 def build_listing(
-    caller: Caller, params: types.List, runners: KnownRunners, reports: ReportStore, can_go_on: bool
-) -> types.RunListing:
+    caller: Caller, params: run_listing.List, runners: KnownRunners, reports: ReportStore, can_go_on: bool
+) -> run_listing.RunListing:
     """Return the profiles and agent runs that the caller may see, and the workspaces whose issue has ended.
 
     An agent sees only its own profile and runs. An issue that was stopped before any attempt belongs to no
@@ -44,7 +44,7 @@ def build_listing(
     )
     ended_workspaces = (name for name in params.workspaces if _has_issue_ended(caller, name))
     profile_rows = tuple(build_profile_row(caller, name, runners) for name in profile_names)
-    return types.RunListing(profile_rows, (*run_rows,), (*ended_workspaces,), can_go_on=can_go_on)
+    return run_listing.RunListing(profile_rows, (*run_rows,), (*ended_workspaces,), can_go_on=can_go_on)
 
 
 def _has_issue_ended(caller: Caller, name: str) -> bool:
@@ -54,7 +54,7 @@ def _has_issue_ended(caller: Caller, name: str) -> bool:
         return True
 
 
-def build_profile_row(caller: Caller, name: str, runners: KnownRunners) -> types.ProfileRow:
+def build_profile_row(caller: Caller, name: str, runners: KnownRunners) -> run_listing.ProfileRow:
     declared = runners.declared_limits.get(name)
     budget = build_budget(name, caller.state, caller.ports.now(), declared)
     pause = budget.pause
@@ -62,7 +62,7 @@ def build_profile_row(caller: Caller, name: str, runners: KnownRunners) -> types
     today = budget.used_today
     reached_limit = budget.exhausted_daily_limit
     refusal = next((client.explain_refusal() for client in runners.list_refused() if client.name == name), "")
-    return types.ProfileRow(
+    return run_listing.ProfileRow(
         name=name,
         limits=convert_settings_to_limits(budget.limits),
         running=len(running),
@@ -99,7 +99,7 @@ def _sum_assumed_dollars(attempts: Iterable[AgentAttempt], use: Usage) -> float:
     return (for_attempts + use.assumed_review_cost) / MICROS_PER_DOLLAR
 
 
-def _build_run_row(caller: Caller, item: IssueId, run: Run, reports: ReportStore) -> types.RunRow:
+def _build_run_row(caller: Caller, item: IssueId, run: Run, reports: ReportStore) -> run_listing.RunRow:
     last_attempt = run.attempts[-1] if run.attempts else None
     need = find_intervention_reason(item, caller.state)
     booking = find_booking(last_attempt.profile, last_attempt.token, caller.state) if last_attempt else None
@@ -107,7 +107,7 @@ def _build_run_row(caller: Caller, item: IssueId, run: Run, reports: ReportStore
     if booking and booking.review:
         total += booking.review.usage
     visible_pull = run.pull if run.pull and run.pull.repo in caller.sees else None
-    return types.RunRow(
+    return run_listing.RunRow(
         item=str(caller.format_item_name(item)),
         profile=last_attempt.profile if last_attempt else "",
         slot=booking.slot if booking else None,

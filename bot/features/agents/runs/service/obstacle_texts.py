@@ -4,7 +4,7 @@ from bot.features.agents.runs.bookings.limits import ProfileBudget
 from bot.features.agents.runs.faults import find_runner_faults
 from bot.features.agents.runs.turn import TurnCause
 from bot.messaging.events.formats import format_timestamp
-from bot.runner_api import runs as types
+from bot.runner_api import run_listing
 from bot.state.feature_tables.accounts import ProfilePause, RunnerBackoff
 from bot.work.status import WorkModel
 
@@ -41,7 +41,7 @@ def explain_pause(pause: ProfilePause, budget: ProfileBudget) -> str:
     """Return the sentences that say why the profile of ``budget`` has this ``pause``, and how to end it."""
     name = budget.profile
     if pause.cause and pause.until:
-        return types.explain_automatic_pause(name, pause.cause, format_timestamp(pause.until))
+        return run_listing.explain_automatic_pause(name, pause.cause, format_timestamp(pause.until))
     if budget.account.pause != pause:
         return f"{name} has the capacity 0 in the roster: see `ecos team`."
     return f"{name} is paused. `ecos run resume {name}` ends the pause."

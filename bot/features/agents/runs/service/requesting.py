@@ -13,7 +13,7 @@ from bot.features.agents.runs.service.issue_text import hash_stored_issue_text, 
 from bot.features.plans.drafts.table import list_open_drafts
 from bot.record.draft import DraftPurpose
 from bot.record.snapshots import Actor
-from bot.runner_api import runs as types
+from bot.runner_api import inspection
 from bot.state.feature_tables.joint_runs import get_stored_together_choice
 from bot.state.feature_tables.run_requests import RunRequest, lacks_required_label
 from bot.work.joint import find_other_joint_plan, map_issues_to_joint_plans
@@ -38,7 +38,7 @@ def explain_manual_step(caller: Caller, step: IssueId) -> str:
     )
 
 
-async def describe_candidate(caller: Caller, item: IssueId) -> types.InspectedIssue:
+async def describe_candidate(caller: Caller, item: IssueId) -> inspection.InspectedIssue:
     """Describe ``item`` with the label or approval that it lacks before an agent may take it. Raises Outage."""
     is_trusted = await is_text_trusted(caller, item)
     # No await follows, so the text and its digest belong to the same version of the issue.
@@ -49,8 +49,8 @@ async def describe_candidate(caller: Caller, item: IssueId) -> types.InspectedIs
     unapproved = None
     if not is_trusted:
         body = caller.get_stored_text(issue.body) or ""
-        unapproved = types.UnapprovedText(issue.author.login, body, text_digest)
-    return types.InspectedIssue(
+        unapproved = inspection.UnapprovedText(issue.author.login, body, text_digest)
+    return inspection.InspectedIssue(
         item=str(caller.format_item_name(item)),
         title=caller.get_stored_text(issue.title) or "",
         text_digest=text_digest,

@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterable
 from bot.api.caller import Caller
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import IssueId, ItemState, RepoId, RepoName, Visibility
-from bot.runner_api import runs as types
+from bot.runner_api import siblings
 from bot.runner_api.pins import MAX_PULLS_PER_SIBLING, ListPrivateDependencies, PrivateDependency
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import find_closing_items
@@ -16,7 +16,7 @@ from bot.state.visibility import may_show_code
 from bot.work.graph import find_reachable
 
 
-async def list_siblings(caller: Caller, params: types.ListSiblings) -> types.SiblingRepositories:
+async def list_siblings(caller: Caller, params: siblings.ListSiblings) -> siblings.SiblingRepositories:
     """Return the repositories to put beside a workspace, and the names of those whose code must be withheld.
 
     The repositories that the profile names come first, then those that the issues depend on. Raises
@@ -43,7 +43,7 @@ async def list_siblings(caller: Caller, params: types.ListSiblings) -> types.Sib
     for repo in sorted({issue.repo for issue in needed_issues} & caller.sees):
         if repo in state.repositories and repo not in repos_by_name.values():
             repos_by_name[str(state.repositories[repo].snapshot.name)] = repo
-    allowed: dict[RepoId, types.SiblingRepository] = {}
+    allowed: dict[RepoId, siblings.SiblingRepository] = {}
     withheld = []
     for name, sibling_repo in repos_by_name.items():
         if sibling_repo is None or not may_show_code(state, sibling_repo, own_repo):
@@ -51,14 +51,14 @@ async def list_siblings(caller: Caller, params: types.ListSiblings) -> types.Sib
         elif sibling_repo != own_repo:
             full_name = str(state.repositories[sibling_repo].snapshot.name)
             numbers = sorted(pull.number for pull in needed_pulls if pull.repo == sibling_repo)
-            allowed[sibling_repo] = types.SiblingRepository(
+            allowed[sibling_repo] = siblings.SiblingRepository(
                 repository=full_name,
                 id=sibling_repo,
                 branch=branches.get(sibling_repo, ""),
                 pull_requests=tuple(numbers[-MAX_PULLS_PER_SIBLING:]),
                 stand_ins=_list_stood_in_repos(caller, [IssueId(sibling_repo, number) for number in numbers]),
             )
-    return types.SiblingRepositories(tuple(allowed.values()), tuple(withheld))
+    return siblings.SiblingRepositories(tuple(allowed.values()), tuple(withheld))
 
 
 async def list_private_dependencies(caller: Caller, params: ListPrivateDependencies) -> tuple[PrivateDependency, ...]:
@@ -97,7 +97,7 @@ def _list_merged_pulls(items: Iterable[IssueId], state: State) -> list[IssueId]:
     return [pull for pull in candidates if has_state(pull, ItemState.MERGED, state)]
 
 
-def _list_workspace_issues(own_repo: RepoId, params: types.ListSiblings, state: State) -> list[IssueId]:
+def _list_workspace_issues(own_repo: RepoId, params: siblings.ListSiblings, state: State) -> list[IssueId]:
     """Return the issues that the request names, or else all issues of the repository that have an agent run."""
     if params.issues:
         return [IssueId(own_repo, number) for number in params.issues]

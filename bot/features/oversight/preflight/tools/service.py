@@ -32,7 +32,6 @@ from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
 from bot.github.shared_reads import MAX_READERS_AT_ONCE
 from bot.messaging.jsonrpc import Nothing
 from bot.orchestrator.inputs.adoption import is_adopted
-from bot.runner_api import runs
 from bot.runner_api.preflight.jobs import MachineCheckInput
 from bot.runner_api.preflight.report import (
     BaseTest,
@@ -51,6 +50,7 @@ from bot.runner_api.preflight.report import (
 from bot.runner_api.preflight.reported_causes import ReportedCauses
 from bot.runner_api.preflight.rights import check_app_permissions, check_token_scopes
 from bot.runner_api.preflight.time_limit import compute_check_seconds, run_quick_check
+from bot.runner_api.run_listing import List, ProfileRow
 from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.adoption import find_adoption_stop
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
@@ -114,7 +114,7 @@ class PreflightService:
         If no runner is there, ``leaves_job`` leaves the check of the machine to the next one that comes by.
         """
         plan = caller.resolve_item(params.plan) if params.plan else None
-        listing = await self._run_service.list_runs(caller, runs.List())
+        listing = await self._run_service.list_runs(caller, List())
         state = caller.state
         if params.repository:
             repos = [*{resolve_repository(params.repository, state).id} & caller.sees]
@@ -225,7 +225,7 @@ def _find_served_repositories(profile: str, state: State) -> set[RepoId]:
 
 
 def _check_agents(
-    known: Sequence[runs.ProfileRow], connected: Sequence[runs.ProfileRow], repos: Sequence[RepoId], caller: Caller
+    known: Sequence[ProfileRow], connected: Sequence[ProfileRow], repos: Sequence[RepoId], caller: Caller
 ) -> Iterator[PreflightObstacle]:
     """Check that a runner is connected that may start agents now, in each of ``repos``."""
     if not connected and any(row.refusal for row in known):

@@ -35,6 +35,7 @@ from bot.runner_api.jobs import (
 )
 from bot.runner_api.pins import PassedTests, PinnedPackage, ReportPins, SiblingCommit
 from bot.runner_api.preflight.jobs import BASE_TEST_KIND, COMMAND_SEARCH_KIND, PREFLIGHT_KIND
+from bot.runner_api.run_listing import Set
 from bot.state.feature_tables.bookings import Usage
 from bot.state.feature_tables.drops import DROPS, DropStage
 from bot.state.feature_tables.job_waits import JOB_WAITS
@@ -262,7 +263,7 @@ def test_limit_or_pause_fails_a_job_before_its_agent_starts_and_a_pause_stops_it
 
     posted = harness.post()
     job = harness.take_job()
-    harness.ask(runs.Set(PROFILE, paused=True))
+    harness.ask(Set(PROFILE, paused=True))
     assert not harness.report_job(job).may_go_on
     assert not harness.report_job(job, result=ANSWER, is_last=True).is_recorded
     assert posted.failure.fault is CrewFault.AGENT_PAUSED
@@ -372,18 +373,18 @@ def test_review_needs_a_wrapper_for_the_work_of_another_and_stops_with_either_pr
         harness.ask(runs.Enroll(name))
     asking = {"name": "other", "stays": False}
     assert harness.take_job(**asking, reviewer=structs.replace(REVIEWER, has_wrapper=False)) is None
-    harness.ask(runs.Set("other", paused=True))
+    harness.ask(Set("other", paused=True))
     assert harness.take_job(**asking, reviewer=REVIEWER) is None
-    harness.ask(runs.Set("other", paused=False))
+    harness.ask(Set("other", paused=False))
 
     job = harness.take_job(**asking, reviewer=REVIEWER)
 
     assert job.dollars == 900
     for name in ("other", "judge"):
         assert harness.report_job(job).may_go_on
-        harness.ask(runs.Set(name, paused=True))
+        harness.ask(Set(name, paused=True))
         assert not harness.report_job(job).may_go_on
-        harness.ask(runs.Set(name, paused=False))
+        harness.ask(Set(name, paused=False))
 
 
 def test_review_by_a_token_needs_all_repositories_and_uses_its_own_agents_limits(harness):
@@ -393,8 +394,8 @@ def test_review_by_a_token_needs_all_repositories_and_uses_its_own_agents_limits
         harness.do_issue()
     harness.settle()
     asking = {"reviewer": REVIEWER, "stays": False}
-    harness.ask(runs.Set("ada", runs.ProfileLimits(daily_minutes=5)))
-    harness.ask(runs.Set("bob", paused=True))
+    harness.ask(Set("ada", runs.ProfileLimits(daily_minutes=5)))
+    harness.ask(Set("bob", paused=True))
 
     for grant in (ADA, GRANTED_RENO, GRANTED_BOB):
         assert harness.take_job(grant, **asking) is None
@@ -406,5 +407,5 @@ def test_review_by_a_token_needs_all_repositories_and_uses_its_own_agents_limits
     harness.wait(10_000)
     assert harness.report_job(job, GRANTED_BOB) == REFUSED
     assert harness.report_job(job, GRANTED_ADA).may_go_on
-    harness.ask(runs.Set("ada", paused=True))
+    harness.ask(Set("ada", paused=True))
     assert not harness.report_job(job, GRANTED_ADA).may_go_on

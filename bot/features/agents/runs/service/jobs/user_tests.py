@@ -14,7 +14,7 @@ from bot.features.pulls.merging.outside.announcing import USER_TEST_KIND, descri
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView, Readiness
 from bot.runner_api.merge_tests import PullHead, ReportUserTest, UserTestJob
-from bot.runner_api.runs import SiblingRepository
+from bot.runner_api.siblings import SiblingRepository
 from bot.state.feature_tables.merge_tests import (
     MergedFiles,
     MergeTest,
