@@ -5,7 +5,7 @@ These rules hold for every booking: of an attempt, of its review, of a job, and 
 
 from bot.basics.record import replace
 from bot.basics.vocabulary import Duration, Instant
-from bot.state.feature_tables.bookings import AnyBooking, AttemptBooking, Charge, Usage, pick_larger_cost
+from bot.state.feature_tables.bookings import AnyBooking, AttemptBooking, Booking, Charge, Usage, pick_larger_cost
 
 LOG_INTERVAL = Duration(30_000)
 """How much time a review or a job may use before that is written to the log."""
@@ -15,7 +15,9 @@ COST_STEPS_PER_ALLOWANCE = 20
 """The cost of an attempt is written to the log when it has grown by more than its allowance divided by this number."""
 
 
-def apply_report[Booked: AnyBooking](booking: Booked, time: int, cost: int | None, seen: Instant) -> Booked:
+def apply_report[Booked: (Booking, AttemptBooking)](
+    booking: Booked, time: int, cost: int | None, seen: Instant
+) -> Booked:
     """Return ``booking`` with the total ``time`` and ``cost`` that its runner has reported."""
     # A restarted runner may not know what its attempt has cost. The cost of a review or a job has estimates for the
     # runs of its agent that have not ended, and so may shrink.
