@@ -8,7 +8,8 @@ from bot.basics.vocabulary import DraftId, IssueId
 from bot.dashboard.page import Viewer, format_iso_time
 from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.runs.turns.finder import find_approval_subject
-from bot.features.oversight.awareness.needs import Entry, describe_entry
+from bot.features.oversight.awareness.need_texts import describe_entry
+from bot.features.oversight.awareness.needs import Entry
 from bot.features.oversight.awareness.proposals import find_proposals
 from bot.features.oversight.awareness.ranking import format_silence_command, render_signal
 from bot.features.oversight.awareness.signal import AwarenessSignal

@@ -9,7 +9,7 @@ from markdown_it import MarkdownIt
 from bot.cli.plans.review import show_review
 from bot.config.dashboard import AnonymousAccess
 from bot.dashboard.web import Dashboard
-from bot.features.oversight.awareness.needs import describe_entry
+from bot.features.oversight.awareness.need_texts import describe_entry
 from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding

@@ -16,7 +16,7 @@ from bot.cli.plans.merge import describe_merge_list
 from bot.cli.plans.plan_summary import PlanSummary
 from bot.cli.plans.review import describe_judged_review, show_review
 from bot.config.folder import get_dashboard_address_path
-from bot.features.oversight.awareness.needs import describe_entry
+from bot.features.oversight.awareness.need_texts import describe_entry
 from bot.features.oversight.awareness.stage.outlook import PLAN_OUTLOOKS
 from bot.features.oversight.review.plan_command import PlanShown
 from bot.features.oversight.review.verdict_rendering import VERDICT_CHECK_NAME

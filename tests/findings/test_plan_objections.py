@@ -6,7 +6,7 @@ import pytest
 
 from bot.basics.vocabulary import Language, RepoId
 from bot.features.agents.runs.plan_review.report import describe_plan_review
-from bot.features.oversight.awareness.needs import describe_entry
+from bot.features.oversight.awareness.need_texts import describe_entry
 from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.findings.kinds import FindingKind
 from bot.lab.sandbox import acts

@@ -18,14 +18,8 @@ from bot.cli.terminal import json_option, pass_environment
 from bot.config.folder import get_sleeps_path
 from bot.config.variables import get_data_dir
 from bot.features.agents.runs.turn import TurnCause
-from bot.features.oversight.awareness.needs import (
-    Entry,
-    collect_needs,
-    describe_entry,
-    find_entry_step,
-    list_advice,
-    select_brief_entries,
-)
+from bot.features.oversight.awareness.need_texts import describe_entry, find_entry_step
+from bot.features.oversight.awareness.needs import Entry, collect_needs, list_advice, select_brief_entries
 from bot.features.oversight.awareness.next_step.wording import StepDescription, describe_step
 from bot.features.oversight.awareness.ranking import format_silence_command, list_signals, list_silences
 from bot.features.oversight.awareness.signal import FIGURE_NAMES

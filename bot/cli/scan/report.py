@@ -20,14 +20,8 @@ from bot.cli.scan.rows import (
 )
 from bot.features.agents.claims.texts import render_rank_reasons
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS, LiveFacts
-from bot.features.oversight.awareness.needs import (
-    Entry,
-    collect_needs,
-    describe_entry,
-    list_advice,
-    list_needs,
-    select_brief_entries,
-)
+from bot.features.oversight.awareness.need_texts import describe_entry
+from bot.features.oversight.awareness.needs import Entry, collect_needs, list_advice, list_needs, select_brief_entries
 from bot.features.oversight.awareness.open_work import OpenWork
 from bot.features.oversight.awareness.ranking import list_signals
 from bot.features.oversight.awareness.signal import AwarenessSignal

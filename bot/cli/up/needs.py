@@ -17,7 +17,8 @@ from bot.cli.output.formatting import (
     strip_github_markup,
 )
 from bot.features.agents.runs.turns.live_facts import LiveFacts
-from bot.features.oversight.awareness.needs import Entry, NeedKind, describe_entry, list_needs
+from bot.features.oversight.awareness.need_texts import describe_entry
+from bot.features.oversight.awareness.needs import Entry, NeedKind, list_needs
 from bot.features.oversight.awareness.signal import AwarenessRuleId
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.attempts import AGENT_RUNS

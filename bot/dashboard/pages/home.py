@@ -20,14 +20,8 @@ from bot.dashboard.starting.first_steps import Candidates, add_buttons, find_fir
 from bot.dashboard.starting.preflight import list_base_test_notices
 from bot.dashboard.starting.typed_plan import may_type_plan
 from bot.dashboard.translation import message
-from bot.features.oversight.awareness.needs import (
-    Entry,
-    NeedKind,
-    collect_needs,
-    describe_entry,
-    list_advice,
-    select_brief_entries,
-)
+from bot.features.oversight.awareness.need_texts import describe_entry
+from bot.features.oversight.awareness.needs import Entry, NeedKind, collect_needs, list_advice, select_brief_entries
 from bot.features.oversight.awareness.next_step.finder import StepFinder
 from bot.features.oversight.awareness.ranking import list_signals, select_brief_lines
 from bot.features.oversight.awareness.signal import BLOCKING_CONCERNS

@@ -9,7 +9,8 @@ from bot.basics.errors import UserMistake
 from bot.cli.client.service import fetch_bot_report, read_live_facts
 from bot.features.agents.reverts.operations import FOLLOW_REVERT, LIST_REVERT, REQUEST_REVERT
 from bot.features.agents.reverts.tools.arguments import FollowRevert, ListRevert, RequestRevert
-from bot.features.oversight.awareness.needs import describe_entry, list_needs
+from bot.features.oversight.awareness.need_texts import describe_entry
+from bot.features.oversight.awareness.needs import list_needs
 from bot.features.pulls.merging.operations import LIST_OPERATION, REQUEST_OPERATION
 from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge, ShownPull
 from bot.orchestrator.say.audience import Audience

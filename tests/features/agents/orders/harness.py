@@ -5,7 +5,8 @@ from copy import replace
 from msgspec import convert
 
 from bot.basics.vocabulary import DAY, RepoName
-from bot.features.oversight.awareness.needs import NeedKind, describe_entry
+from bot.features.oversight.awareness.need_texts import describe_entry
+from bot.features.oversight.awareness.needs import NeedKind
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
 from bot.record.clients import AgentAttemptEnding

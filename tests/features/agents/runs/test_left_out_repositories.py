@@ -3,7 +3,8 @@
 import pytest
 
 from bot.basics.vocabulary import RepoName
-from bot.features.oversight.awareness.needs import NeedKind, describe_entry
+from bot.features.oversight.awareness.need_texts import describe_entry
+from bot.features.oversight.awareness.needs import NeedKind
 from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge, ShownPull
 from bot.lab.sandbox import acts
 from bot.work.batches import has_batch_ended

@@ -5,7 +5,8 @@ import pytest
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import Duration, Language
 from bot.cli.up.needs import NeedsTracker
-from bot.features.oversight.awareness.needs import NeedKind, describe_entry
+from bot.features.oversight.awareness.need_texts import describe_entry
+from bot.features.oversight.awareness.needs import NeedKind
 from bot.features.oversight.awareness.ranking import list_signals
 from bot.lab.sandbox import acts
 from bot.runner_api import runs

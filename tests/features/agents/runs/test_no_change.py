@@ -7,7 +7,8 @@ from bot.basics.vocabulary import Language
 from bot.cli.plans.review import show_review
 from bot.features.agents.runs.turns.texts import render_turn
 from bot.features.agents.tools import holds
-from bot.features.oversight.awareness.needs import NeedKind, describe_entry, list_needs
+from bot.features.oversight.awareness.need_texts import describe_entry
+from bot.features.oversight.awareness.needs import NeedKind, list_needs
 from bot.features.pulls.merging.comments.sending import format_sending_command
 from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox import acts

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.features.oversight.awareness.needs import describe_entry
+from bot.features.oversight.awareness.need_texts import describe_entry
 from bot.runner_api import runs
 from tests.features.agents.runs.run_harness import PROFILE, RunHarness
 from tests.features.oversight.awareness.needs_harness import read_needs, view

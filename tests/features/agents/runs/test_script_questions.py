@@ -9,7 +9,7 @@ from bot.features.agents.claims.of_repairs.facts import ConflictSeen
 from bot.features.agents.repairs.wishes import WishAccepted
 from bot.features.agents.runs.comment.feature import render_run_comment
 from bot.features.agents.runs.texts import quote_question
-from bot.features.oversight.awareness.needs import describe_entry
+from bot.features.oversight.awareness.need_texts import describe_entry
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox import acts

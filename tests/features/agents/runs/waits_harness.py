@@ -1,7 +1,8 @@
 """Helpers for tests of the jobs on a pull request."""
 
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
-from bot.features.oversight.awareness.needs import describe_entry, list_needs
+from bot.features.oversight.awareness.need_texts import describe_entry
+from bot.features.oversight.awareness.needs import list_needs
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.commits import tip
 from bot.orchestrator.say.audience import Audience

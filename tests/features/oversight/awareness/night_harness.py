@@ -6,7 +6,7 @@ from random import Random
 
 from bot.basics.vocabulary import Language
 from bot.features.agents.runs.turns.asked_work import find_asked_work
-from bot.features.oversight.awareness.needs import describe_entry
+from bot.features.oversight.awareness.need_texts import describe_entry
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs

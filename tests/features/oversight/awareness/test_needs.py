@@ -4,7 +4,7 @@ import pytest
 
 from bot.basics.vocabulary import DAY, Language
 from bot.cli.scan.report import PlanReport
-from bot.features.oversight.awareness.needs import describe_entry
+from bot.features.oversight.awareness.need_texts import describe_entry
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api.agent_tools import Claim

@@ -9,7 +9,8 @@ from bot.basics.vocabulary import HOUR, Language
 from bot.dashboard.visible_state import filter_visible_state
 from bot.features.agents.runs.pin_facts import PinsCalled
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
-from bot.features.oversight.awareness.needs import describe_entry, list_needs
+from bot.features.oversight.awareness.need_texts import describe_entry
+from bot.features.oversight.awareness.needs import list_needs
 from bot.features.oversight.awareness.old_pins.worker import READ_INTERVAL
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested

@@ -14,7 +14,8 @@ from bot.features.agents.runs.fault_backoff import MAX_BACKOFF
 from bot.features.agents.runs.service.known_runners import MAX_TIME_PASSED_OVER
 from bot.features.agents.runs.turn import Turn, TurnCause
 from bot.features.agents.runs.turns.texts import render_turn
-from bot.features.oversight.awareness.needs import NeedKind, describe_entry, list_needs
+from bot.features.oversight.awareness.need_texts import describe_entry
+from bot.features.oversight.awareness.needs import NeedKind, list_needs
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.record.plain import to_plain

@@ -3,7 +3,8 @@
 import pytest
 
 from bot.basics.vocabulary import Language
-from bot.features.oversight.awareness.needs import NeedKind, describe_entry
+from bot.features.oversight.awareness.need_texts import describe_entry
+from bot.features.oversight.awareness.needs import NeedKind
 from bot.lab.sandbox import acts
 from tests.dashboard.visitor import Visitor
 from tests.features.agents.runs.joint_harness import WEB, JointHarness

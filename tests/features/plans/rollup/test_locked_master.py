@@ -5,7 +5,8 @@ import pytest
 from bot.basics.vocabulary import Language, RepoName
 from bot.cli.checkup.roll_ups import check_roll_ups
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
-from bot.features.oversight.awareness.needs import describe_entry, list_needs
+from bot.features.oversight.awareness.need_texts import describe_entry
+from bot.features.oversight.awareness.needs import list_needs
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.orchestrator.say.audience import Audience

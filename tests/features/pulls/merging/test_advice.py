@@ -9,7 +9,8 @@ from bot.cli.main import main
 from bot.cli.plans import merge as cli
 from bot.cli.plans.review import show_review
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
-from bot.features.oversight.awareness.needs import describe_entry, list_needs
+from bot.features.oversight.awareness.need_texts import describe_entry
+from bot.features.oversight.awareness.needs import list_needs
 from bot.features.oversight.review.builder import describe_review
 from bot.features.oversight.review.plan_command import PlanShown
 from bot.features.pulls.merging.request.arguments import ListMerge

@@ -5,7 +5,8 @@ from copy import replace
 import pytest
 
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
-from bot.features.oversight.awareness.needs import describe_entry, list_needs
+from bot.features.oversight.awareness.need_texts import describe_entry
+from bot.features.oversight.awareness.needs import list_needs
 from bot.features.pulls.merging.request.ended_stops import NO_STOP, recheck_stops
 from bot.features.pulls.merging.request.prediction_data import HaltedPull, MergePrediction
 from bot.features.pulls.merging.texts import describe_stage

@@ -5,7 +5,8 @@ import pytest
 from bot.basics.vocabulary import Language
 from bot.cli.plans.merge import describe_merge_list
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
-from bot.features.oversight.awareness.needs import describe_entry, list_needs
+from bot.features.oversight.awareness.need_texts import describe_entry
+from bot.features.oversight.awareness.needs import list_needs
 from bot.features.oversight.awareness.next_step.finder import StepFinder
 from bot.features.oversight.awareness.next_step.wording import describe_step
 from bot.features.oversight.awareness.ranking import list_signals, render_signal

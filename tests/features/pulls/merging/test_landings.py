@@ -3,7 +3,8 @@
 import pytest
 
 from bot.basics.vocabulary import DAY, Language, RepoName
-from bot.features.oversight.awareness.needs import NeedKind, describe_entry
+from bot.features.oversight.awareness.need_texts import describe_entry
+from bot.features.oversight.awareness.needs import NeedKind
 from bot.features.oversight.awareness.news.events import list_events
 from bot.features.pulls.merging.request.arguments import RequestMerge
 from bot.lab.sandbox import acts

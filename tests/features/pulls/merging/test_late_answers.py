@@ -5,7 +5,7 @@ from copy import replace
 
 import pytest
 
-from bot.features.oversight.awareness.needs import describe_entry
+from bot.features.oversight.awareness.need_texts import describe_entry
 from bot.features.pulls.merging.remote.branch_rules import list_merge_methods
 from bot.features.pulls.merging.remote.remote_repository import RemoteRepository
 from bot.features.pulls.merging.request.arguments import ListMerge

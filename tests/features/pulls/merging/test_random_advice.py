@@ -10,7 +10,7 @@ from random import Random
 
 import pytest
 
-from bot.features.oversight.awareness.needs import describe_entry
+from bot.features.oversight.awareness.need_texts import describe_entry
 from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.check_records import WHY_UNSTARTED

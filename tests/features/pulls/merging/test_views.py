@@ -6,7 +6,8 @@ from bot.basics.vocabulary import Language
 from bot.cli.client.ledger import LedgerView
 from bot.cli.plans.review import show_review
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
-from bot.features.oversight.awareness.needs import describe_entry, list_needs
+from bot.features.oversight.awareness.need_texts import describe_entry
+from bot.features.oversight.awareness.needs import list_needs
 from bot.features.oversight.review.builder import describe_review
 from bot.lab.sandbox import acts
 from tests.dashboard.visitor import Visitor

@@ -9,7 +9,7 @@ import pytest
 from bot.basics.vocabulary import Language
 from bot.cli.plans.merge import describe_merge_list
 from bot.cli.plans.review import describe_checks
-from bot.features.oversight.awareness.needs import describe_entry
+from bot.features.oversight.awareness.need_texts import describe_entry
 from bot.features.pulls.merging.request.arguments import JudgeChecks, ListMerge
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule

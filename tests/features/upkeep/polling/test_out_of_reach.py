@@ -12,7 +12,8 @@ from bot.dashboard.visible_state import filter_visible_state
 from bot.dashboard.web import Dashboard
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.features.agents.sessions.yjs.store import EditStore
-from bot.features.oversight.awareness.needs import NeedKind, describe_entry, list_needs
+from bot.features.oversight.awareness.need_texts import describe_entry
+from bot.features.oversight.awareness.needs import NeedKind, list_needs
 from bot.github.port import GitHubAnswer
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience

@@ -5,7 +5,8 @@ import pytest
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import DAY, HOUR, RepoName
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
-from bot.features.oversight.awareness.needs import describe_entry, list_needs
+from bot.features.oversight.awareness.need_texts import describe_entry
+from bot.features.oversight.awareness.needs import list_needs
 from bot.features.upkeep.standing_back.facts import RivalSeen
 from bot.github.own.agent_mark import render_agent_mark
 from bot.github.own.writer_mark import WriterMark, add_writer_mark

@@ -4,7 +4,8 @@ from collections.abc import Sequence
 from copy import replace
 
 from bot.basics.vocabulary import IssueId
-from bot.features.oversight.awareness.needs import Entry, NeedKind, describe_entry
+from bot.features.oversight.awareness.need_texts import describe_entry
+from bot.features.oversight.awareness.needs import Entry, NeedKind
 from bot.features.oversight.awareness.news.facts import TurnAnnounced
 from bot.features.oversight.awareness.next_step.finder import find_step_without_runners
 from bot.features.oversight.awareness.next_step.step import StepKind

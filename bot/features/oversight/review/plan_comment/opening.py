@@ -6,7 +6,7 @@ from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.turn import Mover, Turn, TurnCause
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
-from bot.features.oversight.awareness.needs import describe_equal_turns
+from bot.features.oversight.awareness.need_texts import describe_equal_turns
 from bot.features.oversight.awareness.next_step.finder import find_step_without_runners
 from bot.features.oversight.awareness.next_step.step import NextStep, StepKind
 from bot.features.oversight.awareness.next_step.wording import render_step

@@ -1,7 +1,7 @@
 """A runner with anna's token, in a repository where sam may write and tom may triage."""
 
 from bot.basics.vocabulary import Permission
-from bot.features.oversight.awareness.needs import describe_entry
+from bot.features.oversight.awareness.need_texts import describe_entry
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
 from bot.record.clients import AgentAttemptEnding

@@ -7,7 +7,7 @@ import pytest
 from bot.cli.client.ledger import LedgerView
 from bot.cli.main import main
 from bot.cli.plans.review import describe_checks
-from bot.features.oversight.awareness.needs import describe_entry
+from bot.features.oversight.awareness.need_texts import describe_entry
 from bot.features.pulls.merging.request.arguments import JudgeChecks, ListMerge, RequestMerge, ShownPull
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.check_records import NEVER_STARTED
