@@ -22,7 +22,7 @@ from bot.features.pulls.checks.rendering import (
     find_head_commit,
 )
 from bot.features.pulls.checks.rendering import TEXTS as CHECK_TEXTS
-from bot.features.pulls.merging.commands import is_new_comment_by_person, make_shared_reads, make_thread_audience
+from bot.features.pulls.merging.command_lookups import is_new_comment_by_person, make_shared_reads, make_thread_audience
 from bot.features.pulls.merging.findings.in_thread import render_warnings
 from bot.features.pulls.merging.findings.listing import (
     drop_repeated_omissions,

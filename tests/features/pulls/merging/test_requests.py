@@ -8,7 +8,9 @@ import pytest
 
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import Permission, PinKind, Relation
-from bot.features.pulls.merging.commands import COMMAND_HANDLER, NEEDS, Merge, MergeListed, UnprovenHead
+from bot.features.pulls.merging.command_lookups import NEEDS, MergeListed, UnprovenHead
+from bot.features.pulls.merging.command_syntax import Merge
+from bot.features.pulls.merging.commands import COMMAND_HANDLER
 from bot.features.pulls.merging.request.arguments import RequestMerge, ShownPull
 from bot.features.pulls.merging.request.facts import (
     MergeCleared,

@@ -113,7 +113,7 @@ def test_comment_that_came_before_already_done_is_sent_by_ending_the_question(on
 
 @pytest.mark.parametrize("may_read", [True, False])
 def test_reply_to_a_merge_quotes_a_comment_only_for_those_who_may_read_it(may_read, monkeypatch):
-    monkeypatch.setattr("bot.features.pulls.merging.commands.may_show_code", lambda *_: may_read)
+    monkeypatch.setattr("bot.features.pulls.merging.command_lookups.may_show_code", lambda *_: may_read)
     harness = TalkHarness(store=build_store(), policy=replace(POLICY, merge=True))
     harness.do_issue()
     harness.comment("anna", harness.issue, WORDS)

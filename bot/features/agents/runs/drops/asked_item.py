@@ -6,7 +6,7 @@ from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.features.agents.runs.drops.plan_effects import RightsLookup
 from bot.features.agents.split.rights import fetch_write_rights
-from bot.features.pulls.merging.commands import is_new_comment_by_person
+from bot.features.pulls.merging.command_lookups import is_new_comment_by_person
 from bot.github.port import Call, Outcome
 from bot.github.pulls import Send
 from bot.orchestrator.inputs.command_answer import predict_command_item

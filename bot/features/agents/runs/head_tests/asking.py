@@ -4,7 +4,7 @@ from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.head_tests.requests import TrustedHeadSeen, find_new_branches
 from bot.features.pulls.checks.reruns import find_pulls_at_commit
-from bot.features.pulls.merging.commands import make_shared_reads
+from bot.features.pulls.merging.command_lookups import make_shared_reads
 from bot.features.pulls.merging.predicting.listing import may_merge
 from bot.features.pulls.merging.remote.remote_repository import MergeablePull, find_remote_repository
 from bot.features.pulls.merging.testing.testers import choose_merge_test

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from bot.basics.record import replace
 from bot.basics.vocabulary import Duration, Index, Instant, IssueId
-from bot.features.pulls.merging.commands import make_shared_reads
+from bot.features.pulls.merging.command_lookups import make_shared_reads
 from bot.features.pulls.merging.predicting.listing import may_merge
 from bot.findings.foreign_commits import is_head_test_due
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR

@@ -5,7 +5,7 @@ from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import format_item_argument, format_together_option
 from bot.commands.command import Command
 from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
-from bot.features.pulls.merging.commands import is_new_comment_by_person
+from bot.features.pulls.merging.command_lookups import is_new_comment_by_person
 from bot.orchestrator.inputs.command_answer import predict_command_item
 from bot.orchestrator.inputs.decision_needs import GatherRequest, GatherSources
 from bot.record.inbound import CommentWritten

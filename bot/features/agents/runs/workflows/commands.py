@@ -9,7 +9,7 @@ from bot.features.agents.runs.workflows.comment import TEXTS, WorkflowDiffsShown
 from bot.features.agents.runs.workflows.facts import ShownDiff, approve_shown_diffs
 from bot.features.agents.runs.workflows.waiting import identify_diff, list_waiting_issues
 from bot.features.agents.split.rights import fetch_write_rights
-from bot.features.pulls.merging.commands import is_new_comment_by_person, make_shared_reads, make_thread_audience
+from bot.features.pulls.merging.command_lookups import is_new_comment_by_person, make_shared_reads, make_thread_audience
 from bot.features.pulls.merging.findings.shown import fetch_earlier_own_comments
 from bot.orchestrator.inputs.command_answer import CommandAnswer, CommandHandler, Speaker, build_claim_holder
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
