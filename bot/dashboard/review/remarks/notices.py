@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from bot.dashboard.page import Viewer
 from bot.dashboard.translation import Translations, message
 from bot.features.agents.claims.messages import PlanStillStopped
-from bot.features.agents.repairs.commands import RemarkNoted, RepairStopsMerge, RepairWaits
+from bot.features.agents.repairs.messages import RemarkNoted, RepairStopsMerge, RepairWaits
 from bot.features.agents.repairs.wishes import WishAccepted
 from bot.features.oversight.review.issue_review import name_item
 from bot.record.message import Message

@@ -6,24 +6,25 @@ starts an agent.
 
 from collections.abc import Iterator
 from itertools import count
-from typing import ClassVar
 
 from bot.basics.record import replace
-from bot.basics.vocabulary import IssueId, ItemKind, ItemState, Permission, RepoId
+from bot.basics.vocabulary import IssueId, Permission
 from bot.commands.arguments import ArgumentParser, ArgumentSlot
 from bot.commands.canonical import format_item_argument as item_words
 from bot.commands.canonical import format_reference, format_remark_argument
 from bot.commands.command import Command, CommandText
 from bot.commands.command_spec import CommandGroup, CommandSpec
-from bot.features.agents.claims.hold_facts import QuestionAnswered, StopLifted
-from bot.features.agents.claims.messages import PlanStillStopped
-from bot.features.agents.claims.of_repairs.counting import build_count_facts, reset_count_for_request
-from bot.features.agents.claims.of_repairs.facts import RepairNoted, RepairsRecounted
-from bot.features.agents.repairs.hold_lifting import lift_holds_for_repair_request
+from bot.features.agents.claims.of_repairs.facts import RepairNoted
+from bot.features.agents.repairs.admission import admit_request, end_waits, is_agent_at_work, list_request_read_keys
+from bot.features.agents.repairs.messages import (
+    RemarkNoted,
+    RepairRefused,
+    ScriptRunsAgain,
+    list_candidate_pulls,
+)
 from bot.features.agents.repairs.persons_pulls import (
     PushObstacle,
     PushRefused,
-    add_merge_reminder,
     find_request_obstacle,
     gather_sighting,
 )
@@ -31,10 +32,8 @@ from bot.features.agents.repairs.script_reruns import (
     RevertGivenToAgents,
     can_give_revert_to_agents,
     can_rerun_script,
-    give_revert_to_agents,
     rerun_script,
 )
-from bot.features.agents.repairs.tracking import list_repair_read_keys
 from bot.features.agents.repairs.wishes import REMARK_KEY_PREFIX, PlanTakesWishes, WishRefused, admit_wish
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import (
@@ -50,22 +49,19 @@ from bot.orchestrator.inputs.command_answer import (
 from bot.orchestrator.inputs.correction import compute_command_digest
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds, GatheredDetails, GatherRequest, GatherSources
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.audience import Audience
 from bot.record.detail import FeatureDetail
 from bot.record.inbound import DashboardCommandSubmitted, TerminalCommandSubmitted
 from bot.record.kind import Fact, kind
 from bot.record.link import Origin
-from bot.record.message import LateCommandSkipped, Message, MistakeKind, MistakeNoted
+from bot.record.message import LateCommandSkipped, MistakeKind, MistakeNoted
 from bot.record.observed import LateCommandSkipReason
 from bot.record.snapshots import Actor
 from bot.record.text import Place, Span, make_salted_text
 from bot.state.feature_tables.agents import find_agent_by_bot_login
-from bot.state.feature_tables.attempts import AGENT_RUNS, BUDGET_EXHAUSTED_NEEDS, find_intervention_reason
-from bot.state.feature_tables.claims import ClaimHolder, find_closing_items
+from bot.state.feature_tables.attempts import AGENT_RUNS
+from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.consent import RequestKind, RequestNoted, WorkRequest
-from bot.state.feature_tables.holds import QuestionAnswer
 from bot.state.feature_tables.joint_runs import find_joined_pull
-from bot.state.feature_tables.merges import is_awaiting_merge
 from bot.state.feature_tables.repairs import (
     RepairInstruction,
     RepairReason,
@@ -74,7 +70,6 @@ from bot.state.feature_tables.repairs import (
     find_issue_for_repair,
     get_repair_state,
     is_persons_pull,
-    list_postponed_requests,
     takes_remarks,
 )
 from bot.state.feature_tables.run_requests import find_script
@@ -83,14 +78,11 @@ from bot.state.feature_tables.wishes import Wish, WishNoted, WishStage
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.text.mentions import ItemMention
-from bot.text.templates import MessageTemplates
 from bot.work.graph import find_reachable
 from bot.work.repairs import takes_early_remarks
-from bot.work.status import build_work_for_readers, is_open_issue_in_served_repo
-from bot.work.stops import find_stopped_plan, has_own_stop
+from bot.work.status import build_work_for_readers
 from bot.work.wishes import takes_wishes
 
-TEXTS = MessageTemplates(__file__)
 MAX_WISHES_PER_PULL = 20
 """The number of earlier repair requests with instructions (wishes) that are kept for one pull request."""
 ASKED_KEY_PREFIX = "asked:"
@@ -113,69 +105,6 @@ class WishTyped(FeatureDetail):
     """
 
     words: Span
-
-
-@kind("repair-refused")
-class RepairRefused(Message):
-    """The refusal of ``/ecos repair``: ``item`` is no pull request that an agent may repair, and has none in
-    its repository.
-    """
-
-    failed: ClassVar[bool] = True
-
-    item: IssueId
-
-    def render(self, audience: Audience) -> str:
-        name = audience.render_item_link(self.item) if audience.can_see_item(self.item) else ""
-        pulls = _list_candidate_pulls(self.item, audience.state) if name else []
-        item = audience.state.items.get(self.item) if name else None
-        if item and item.kind is ItemKind.PULL_REQUEST and not item.is_open_pull:
-            return TEXTS[audience.language].too_late(name=name, is_merged=item.state is ItemState.MERGED)
-        if len(pulls) == 1 and is_open_issue_in_served_repo(self.item, audience.state):
-            return TEXTS[audience.language].too_early(name=name)
-        return add_merge_reminder(TEXTS[audience.language].refused(name=name), pulls, audience)
-
-
-@kind("repair-waits")
-class RepairWaits(Message):
-    """The reply that the repair was recorded, but has to wait since the time or money of the issue ``item``
-    is used up.
-    """
-
-    item: IssueId
-
-    def render(self, audience: Audience) -> str:
-        name = audience.render_item_link(self.item) if audience.can_see_item(self.item) else ""
-        return TEXTS[audience.language].waits(name=name)
-
-
-@kind("repair-stops-merge")
-class RepairStopsMerge(Message):
-    """The reply that the repair was recorded, and stops the request to merge its pull request."""
-
-    def render(self, audience: Audience) -> str:
-        return TEXTS[audience.language].stops_merge()
-
-
-@kind("remark-noted")
-class RemarkNoted(Message):
-    """The reply that a remark goes to the next agent of the issue ``item``, before more of its work is published."""
-
-    item: IssueId
-    is_at_work: bool
-    """Whether an attempt runs, whose work that agent will go on from."""
-
-    def render(self, audience: Audience) -> str:
-        name = audience.render_item_link(self.item) if audience.can_see_item(self.item) else ""
-        return TEXTS[audience.language].noted(name=name, is_at_work=self.is_at_work)
-
-
-@kind("script-runs-again")
-class ScriptRunsAgain(Message):
-    """The reply on the terminal that the repair was recorded, and that a script does it and no agent."""
-
-    def render(self, audience: Audience) -> str:
-        return TEXTS[audience.language].script_runs_again()
 
 
 def _parse_repair_arguments(filling: ArgumentParser) -> Repair:
@@ -202,18 +131,9 @@ COMMAND_SPEC = CommandSpec(
 )
 
 
-def _list_candidate_pulls(item: IssueId, state: State) -> list[IssueId]:
-    """Return ``item`` itself, followed by the pull requests of its repository that close it.
-
-    Other repositories are left out, since the speaker's permissions are known only for the repository of
-    ``item``.
-    """
-    return [item, *sorted(pull for pull in find_closing_items(item, state) if pull.repo == item.repo)]
-
-
 def _choose_pull(item: IssueId, state: State) -> IssueId | None:
     """Return the pull request that a request for ``item`` is about. Among several of people, it guesses none."""
-    candidates = _list_candidate_pulls(item, state)
+    candidates = list_candidate_pulls(item, state)
     if of_agents := [pull for pull in candidates if takes_remarks(pull, state)]:
         return of_agents[0]
     of_people = [pull for pull in candidates if is_persons_pull(pull, state)]
@@ -315,7 +235,7 @@ def _give_revert_to_agents(command: Repair, issue: IssueId, speaker: Speaker, si
         answer = _handle_repair(command, speaker, later)
     else:
         readers = speaker.repository.id if speaker.repository else None
-        answer = _end_waits(issue, None, later, login=login, readers=readers)
+        answer = end_waits(issue, None, later, login=login, readers=readers)
     return replace(answer, facts=(given, *answer.facts)) if answer.facts else answer
 
 
@@ -376,8 +296,8 @@ def _handle_early_remark(command: Repair, issue: IssueId, speaker: Speaker, situ
     if speaker.was_answered:  # It was kept before a restore.
         return CommandAnswer(None)
     readers = speaker.repository.id if speaker.repository else None
-    reply = RemarkNoted(issue, is_at_work=_is_agent_at_work(issue, situation.known))
-    answer = _end_waits(issue, reply, situation, login=speaker.provenance.login, readers=readers)
+    reply = RemarkNoted(issue, is_at_work=is_agent_at_work(issue, situation.known))
+    answer = end_waits(issue, reply, situation, login=speaker.provenance.login, readers=readers)
     run = AGENT_RUNS.of(situation.known).get(issue)
     is_typed = situation.observed.details.get(WishTyped) is not None
     if not is_typed and speaker.origin and speaker.origin.item == issue and not (run and run.pull):
@@ -385,56 +305,6 @@ def _handle_early_remark(command: Repair, issue: IssueId, speaker: Speaker, situ
     wish = _build_wish(instruction, speaker, situation)
     wish = replace(wish, stage=WishStage.ANSWERED, recipients=(issue,), pending=(issue,))
     return replace(answer, facts=(WishNoted(issue, wish.key, wish), *answer.facts))
-
-
-def _is_agent_at_work(issue: IssueId, state: State) -> bool:
-    run = AGENT_RUNS.of(state).get(issue)
-    return run is not None and run.is_running and not run.is_scripted
-
-
-def admit_request(
-    pull: IssueId, repair: RepairState, situation: Situation, *, login: str, readers: RepoId | None
-) -> CommandAnswer:
-    """Store ``repair``, whose last request the person ``login`` has just made in the repository ``readers``.
-
-    That resets the count of repairs, and ends the issue's waits for a person unless its time or money is used up.
-    """
-    state = situation.known
-    request = repair.requests[-1]
-    named_issue = request.issue
-    count_facts = build_count_facts(reset_count_for_request(repair), pull, state)
-    issue = find_issue_for_repair(pull, state)
-    if named_issue and named_issue != issue:
-        count_facts += (RepairsRecounted(named_issue, 0),)
-        if issue and has_own_stop(issue, state):  # A stop of the pull request is stored there.
-            count_facts += (StopLifted(issue),)
-        issue = named_issue
-    reply: Message | None = RepairStopsMerge() if is_awaiting_merge(pull, state) else None
-    if issue is None or issue.repo != pull.repo:  # The person's rights there are not known.
-        return CommandAnswer(reply, count_facts)
-    if issue == pull and find_intervention_reason(issue, state) in BUDGET_EXHAUSTED_NEEDS:
-        # No plain comment answers on a person's pull request, so the request does.
-        return CommandAnswer(reply, (*count_facts, QuestionAnswered(pull, QuestionAnswer(login, situation.now))))
-    if request.by and (given := give_revert_to_agents(issue, request.by, state)):
-        count_facts = (*given, *count_facts)
-        situation = situation.with_facts_applied(given)
-    with_request = situation.with_facts_applied(count_facts).known
-    if _is_agent_at_work(issue, state) and request not in list_postponed_requests(pull, issue, with_request):
-        reply = reply or RemarkNoted(issue, is_at_work=True)
-    answer = _end_waits(issue, reply, situation, login=login, readers=readers)
-    return replace(answer, facts=(*count_facts, *answer.facts))
-
-
-def _end_waits(
-    issue: IssueId, reply: Message | None, situation: Situation, *, login: str, readers: RepoId | None
-) -> CommandAnswer:
-    """End the waits of ``issue``, since ``login`` has said what to do. A wait that stays replaces ``reply``."""
-    state = situation.known
-    if find_intervention_reason(issue, state) in BUDGET_EXHAUSTED_NEEDS:
-        return CommandAnswer(RepairWaits(issue))
-    is_stopped = find_stopped_plan(issue, build_work_for_readers(state, readers)) is not None
-    lift_facts = tuple(lift_holds_for_repair_request(issue, login, state, situation.now))
-    return CommandAnswer(PlanStillStopped(issue) if is_stopped else reply, lift_facts)
 
 
 def _find_wish(
@@ -499,17 +369,8 @@ def _list_read_keys(command: Repair, thread: IssueId | None, state: State) -> It
     if not item:
         return
     yield from map(make_item_key, find_reachable(item, build_work_for_readers(state, None).find_containing_items))
-    for pull in _list_candidate_pulls(item, state):
+    for pull in list_candidate_pulls(item, state):
         yield from list_request_read_keys(item, pull, state)
-
-
-def list_request_read_keys(item: IssueId, pull: IssueId, state: State) -> Iterator[str]:
-    """Yield the state keys that a request to repair ``pull`` reads, if it names ``item``."""
-    yield from list_repair_read_keys(pull, state)
-    if issue := find_issue_for_repair(pull, state):
-        work = build_work_for_readers(state, None)
-        for part in (item, issue):
-            yield from map(make_item_key, find_reachable(part, work.find_containing_items))
 
 
 COMMAND_HANDLER = CommandHandler(

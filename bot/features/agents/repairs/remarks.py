@@ -4,7 +4,8 @@ from collections.abc import Iterator
 
 from bot.basics.record import Record, replace
 from bot.basics.vocabulary import IssueId, Permission
-from bot.features.agents.repairs.commands import RepairRefused, admit_request, list_request_read_keys
+from bot.features.agents.repairs.admission import admit_request, list_request_read_keys
+from bot.features.agents.repairs.messages import RepairRefused
 from bot.features.agents.repairs.persons_pulls import PushRefused, find_request_obstacle, gather_sighting
 from bot.features.agents.repairs.remark_comments import PostRemark
 from bot.features.agents.repairs.wishes import REMARK_KEY_PREFIX

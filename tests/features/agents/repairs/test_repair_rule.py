@@ -8,7 +8,7 @@ from bot.features.agents.claims.inbounds import WorkCalled, WorkCallVerb
 from bot.features.agents.claims.messages import WorkRefusalReason
 from bot.features.agents.claims.of_repairs.rules import begin_repair, finish_repair
 from bot.features.agents.claims.rules import find_status_refusal
-from bot.features.agents.repairs.commands import RepairRefused, RepairWaits
+from bot.features.agents.repairs.messages import RepairRefused, RepairWaits
 from bot.features.agents.repairs.tracking import find_pull_maker, track_repairs
 from bot.features.agents.tools.repairs import find_repairable_pull, list_issues_to_repair
 from bot.orchestrator.rules.command import handle_commands

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, Permission
-from bot.features.agents.repairs.commands import admit_request, list_request_read_keys
+from bot.features.agents.repairs.admission import admit_request, list_request_read_keys
 from bot.features.agents.repairs.hold_lifting import lift_holds_for_repair_request
 from bot.features.agents.repairs.remark_comments import PostRemark
 from bot.features.agents.repairs.script_reruns import can_rerun_script, give_revert_to_agents, rerun_script
