@@ -16,7 +16,7 @@ from bot.record.text import Span, TextLookup, read_span
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import find_closing_items, list_issues_closed_by
 from bot.state.feature_tables.joint_runs import find_joined_pull
-from bot.state.feature_tables.repairs import list_open_repair_requests
+from bot.state.feature_tables.repair_causes import list_open_repair_requests
 from bot.state.feature_tables.wishes import list_wishes
 from bot.state.model import State
 from bot.text.hidden_text import strip_hidden_text

@@ -15,9 +15,8 @@ from bot.state.feature_tables.attempts import (
 from bot.state.feature_tables.claims import TERMINAL_HOLDER, find_closing_items
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.joint_runs import has_state
+from bot.state.feature_tables.repair_causes import MAX_FAILED_REPAIRS, find_issue_for_repair
 from bot.state.feature_tables.repairs import (
-    MAX_FAILED_REPAIRS,
-    find_issue_for_repair,
     get_repair_state,
     is_agent_pull,
     is_push_allowed,

@@ -15,7 +15,8 @@ from bot.state.feature_tables.consent import NOTED_REQUESTS, WORK_CONSENTS, Cons
 from bot.state.feature_tables.holds import find_unsettled_question
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.orders import ORDERS, Order
-from bot.state.feature_tables.repairs import is_agent_pull, list_open_repair_requests
+from bot.state.feature_tables.repair_causes import list_open_repair_requests
+from bot.state.feature_tables.repairs import is_agent_pull
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, find_script, lacks_required_label
 from bot.state.feature_tables.wishes import WISHES
 from bot.state.model import State

@@ -9,7 +9,7 @@ from bot.state.feature_tables.claims import find_closing_items, list_issues_clos
 from bot.state.feature_tables.drops import DROPS
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, has_active_joint_run
 from bot.state.feature_tables.pushed_commits import list_commits_pushed_to_pull
-from bot.state.feature_tables.repairs import takes_remarks
+from bot.state.feature_tables.repair_causes import takes_remarks
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.state.feature_tables.wishes import WISHES, Wish, may_grow_by_wish
 from bot.state.model import State

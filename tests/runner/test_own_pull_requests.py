@@ -11,7 +11,7 @@ from bot.lab.demo.run import Variant
 from bot.runner.jobs.offered_profiles import offer_profile
 from bot.runner_api.jobs import TakeJob
 from bot.runner_api.operations import TAKE_JOB
-from bot.state.feature_tables.repairs import list_open_repair_requests
+from bot.state.feature_tables.repair_causes import list_open_repair_requests
 from tests.features.agents.runs.head_tests.harness import list_shown_results
 from tests.runner.git.origin import commit_files
 from tests.runner.machine import CODE_SHARING_POLICY

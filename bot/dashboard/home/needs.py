@@ -23,7 +23,8 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_sequence import MergeStep, compute_merge_sequence, is_pull
 from bot.state.feature_tables.ci_runs import has_only_unstarted_failures, list_failed_head_runs
 from bot.state.feature_tables.merges import MergeCause, MergeStage, find_request_to_show
-from bot.state.feature_tables.repairs import find_issue_for_repair, get_repair_state, is_agent_pull, name_pull_maker
+from bot.state.feature_tables.repair_causes import find_issue_for_repair
+from bot.state.feature_tables.repairs import get_repair_state, is_agent_pull, name_pull_maker
 from bot.work.plan import find_contained_work
 
 MAX_ROWS_PER_GROUP = 50

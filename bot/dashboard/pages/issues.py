@@ -34,12 +34,8 @@ from bot.record.text import read_span
 from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import ClaimStage, find_closing_pull
-from bot.state.feature_tables.repairs import (
-    find_issue_for_repair,
-    get_right_to_ask,
-    is_persons_pull,
-    list_open_repair_requests,
-)
+from bot.state.feature_tables.repair_causes import find_issue_for_repair, list_open_repair_requests
+from bot.state.feature_tables.repairs import get_right_to_ask, is_persons_pull
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.state.feature_tables.wishes import list_early_remarks
 from bot.text.hidden_text import strip_hidden_text

@@ -25,13 +25,9 @@ from bot.state.feature_tables.approvals import EDITS
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion
 from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS, PushedCommit, find_item_of_pushed_commits
+from bot.state.feature_tables.repair_causes import find_issue_for_repair, list_open_repair_requests, list_repair_causes
 from bot.state.feature_tables.repair_triggers import RepairTrigger
-from bot.state.feature_tables.repairs import (
-    RepairReason,
-    find_issue_for_repair,
-    list_open_repair_requests,
-    list_repair_causes,
-)
+from bot.state.feature_tables.repairs import RepairReason
 from bot.state.feature_tables.replies import list_replies
 from bot.state.model import State
 from bot.text.hidden_text import strip_hidden_text

@@ -18,7 +18,7 @@ from bot.lab.sandbox.model.records import Issue
 from bot.lab.sandbox.shapes.pull import branch_of
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.pull_tests import list_stand_ins
-from bot.state.feature_tables.repairs import list_flaw_names
+from bot.state.feature_tables.repair_causes import list_flaw_names
 
 SCRIPTED = (
     "The agents, CI and marie are scripted, GitHub is simulated, and waits for checks are skipped.\n"

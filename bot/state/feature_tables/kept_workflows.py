@@ -6,7 +6,7 @@
 from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId, ItemState, TextId
 from bot.record.clients import REMARK_REASONS
-from bot.state.feature_tables.repairs import list_repair_causes
+from bot.state.feature_tables.repair_causes import list_repair_causes
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 

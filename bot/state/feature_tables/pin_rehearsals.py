@@ -12,7 +12,8 @@ from bot.state.feature_tables.branches import find_base
 from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome, list_finished_tests
 from bot.state.feature_tables.merges import is_awaiting_merge
 from bot.state.feature_tables.pull_tests import find_pin_stage, get_pull_tests, list_stand_ins, list_unmoved_pins
-from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests
+from bot.state.feature_tables.repair_causes import list_open_repair_requests
+from bot.state.feature_tables.repairs import RepairReason
 from bot.state.model import State
 
 _STAGES_WITH_REHEARSAL = (PinStage.UNMERGED, PinStage.RELEASE, PinStage.FAULT)

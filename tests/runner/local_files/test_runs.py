@@ -20,7 +20,7 @@ from bot.runner.pushes import checking, unmerged
 from bot.runner.testing.base_results import fetch_base_tip, run_base_test
 from bot.runner_api.preflight.report import Preflight
 from bot.runner_api.preflight.texts import describe_base_test
-from bot.state.feature_tables.repairs import list_open_repair_requests
+from bot.state.feature_tables.repair_causes import list_open_repair_requests
 from tests.runner.copies.harness import ISSUE, open_shared_files
 from tests.runner.git.origin import write_files
 from tests.runner.local_files.harness import push_as_reviewer, read_verdict

@@ -27,7 +27,7 @@ from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.state.feature_tables.pin_rehearsals import is_rehearsal_due
 from bot.state.feature_tables.pull_tests import find_pin_stage
 from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS
-from bot.state.feature_tables.repairs import list_flaw_names
+from bot.state.feature_tables.repair_causes import list_flaw_names
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 from tests.runner.sweep.network import Network
 from tests.runner.sweep.outcome import build_agent_script, describe_work

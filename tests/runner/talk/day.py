@@ -25,7 +25,7 @@ from bot.runner.slots import AgentRunner
 from bot.runner_api import runs
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.holds import find_open_question
-from bot.state.feature_tables.repairs import list_repair_causes, takes_remarks
+from bot.state.feature_tables.repair_causes import list_repair_causes, takes_remarks
 from bot.system.tasks import cancel_and_wait
 from tests.runner.mornings.hosting import Hosting
 from tests.runner.talk import agent

@@ -15,7 +15,7 @@ from bot.runner.agents.supervise import run_agent, run_commands
 from bot.runner.jobs.kinds.preflight import check_machine
 from bot.runner_api.preflight.jobs import MachineCheckInput
 from bot.runner_api.preflight.report import PreflightObstacle, Problem
-from bot.state.feature_tables.repairs import list_open_repair_requests
+from bot.state.feature_tables.repair_causes import list_open_repair_requests
 from bot.toolchains.project_command import ProjectCommand
 from tests.end_to_end.process import ecos
 from tests.runner.agents.jobs import add_environment_variables, build_agent_job, skip_without_bubblewrap

@@ -20,7 +20,8 @@ from bot.features.pulls.merging.request.repair_advice import may_offer_repair
 from bot.features.pulls.merging.request.selection import MAX_UNPACED_PULLS
 from bot.record.text import read_span
 from bot.state.feature_tables.claims import list_issues_closed_by
-from bot.state.feature_tables.repairs import get_right_to_ask, list_open_repair_requests
+from bot.state.feature_tables.repair_causes import list_open_repair_requests
+from bot.state.feature_tables.repairs import get_right_to_ask
 from bot.state.model import State
 from bot.system.tasks import wait_for
 from bot.work.wishes import takes_wishes

@@ -26,7 +26,7 @@ from bot.state.feature_tables.claims import (
     find_closing_items,
     find_closing_pull,
 )
-from bot.state.feature_tables.repairs import has_unrepaired_cause
+from bot.state.feature_tables.repair_causes import has_unrepaired_cause
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State

@@ -26,11 +26,8 @@ from bot.record.message import Message
 from bot.state.feature_tables.attempts import AGENT_RUNS, BUDGET_EXHAUSTED_NEEDS, find_intervention_reason
 from bot.state.feature_tables.holds import QuestionAnswer
 from bot.state.feature_tables.merges import is_awaiting_merge
-from bot.state.feature_tables.repairs import (
-    RepairState,
-    find_issue_for_repair,
-    list_postponed_requests,
-)
+from bot.state.feature_tables.repair_causes import find_issue_for_repair, list_postponed_requests
+from bot.state.feature_tables.repairs import RepairState
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.work.graph import find_reachable

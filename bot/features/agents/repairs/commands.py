@@ -62,15 +62,14 @@ from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.consent import RequestKind, RequestNoted, WorkRequest
 from bot.state.feature_tables.joint_runs import find_joined_pull
+from bot.state.feature_tables.repair_causes import find_issue_for_repair, takes_remarks
 from bot.state.feature_tables.repairs import (
     RepairInstruction,
     RepairReason,
     RepairState,
     Request,
-    find_issue_for_repair,
     get_repair_state,
     is_persons_pull,
-    takes_remarks,
 )
 from bot.state.feature_tables.run_requests import find_script
 from bot.state.feature_tables.standing_back import is_standing_back

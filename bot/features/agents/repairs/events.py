@@ -10,7 +10,8 @@ from bot.record.payload import Decided
 from bot.state.events import Change, EventSource, StateTransition
 from bot.state.feature_tables.ci_runs import RunObserved
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.feature_tables.repairs import REPAIRS, find_issue_for_repair, list_repair_causes
+from bot.state.feature_tables.repair_causes import find_issue_for_repair, list_repair_causes
+from bot.state.feature_tables.repairs import REPAIRS
 
 REPAIR_NEEDED_EVENT = "repair.needed"
 

@@ -18,7 +18,7 @@ from bot.state.feature_tables.attempts import (
     find_intervention_reason,
 )
 from bot.state.feature_tables.holds import QuestionAnswer, find_open_question
-from bot.state.feature_tables.repairs import find_issue_for_repair, list_repair_causes, list_repairable_failures
+from bot.state.feature_tables.repair_causes import find_issue_for_repair, list_repair_causes, list_repairable_failures
 from bot.state.feature_tables.run_requests import find_script
 from bot.state.model import State
 

@@ -23,14 +23,8 @@ from bot.record.text import Span
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.consent import ConsentGiven
 from bot.state.feature_tables.joint_runs import find_joined_pull
-from bot.state.feature_tables.repairs import (
-    LinePlace,
-    RepairInstruction,
-    Request,
-    get_repair_state,
-    is_persons_pull,
-    takes_remarks,
-)
+from bot.state.feature_tables.repair_causes import takes_remarks
+from bot.state.feature_tables.repairs import LinePlace, RepairInstruction, Request, get_repair_state, is_persons_pull
 from bot.state.model import State
 
 

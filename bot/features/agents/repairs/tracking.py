@@ -19,13 +19,13 @@ from bot.state.feature_tables.agents import find_agent_by_bot_login, is_register
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import CLAIMS, find_closing_items, list_issues_closed_by
 from bot.state.feature_tables.joint_runs import list_pull_members
+from bot.state.feature_tables.repair_causes import find_issue_for_repair
 from bot.state.feature_tables.repairs import (
     REPAIRS,
     RepairReason,
     RepairState,
     Request,
     add_conflict,
-    find_issue_for_repair,
     find_profile_that_opened,
     get_repair_state,
     is_open_same_repo_pull,

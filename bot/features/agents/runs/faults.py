@@ -10,7 +10,7 @@ from bot.basics.vocabulary import Instant, IssueId, RepoId
 from bot.record.clients import BASE_FAULTS, NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS, get_profile_account
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
-from bot.state.feature_tables.repairs import find_pull_to_repair
+from bot.state.feature_tables.repair_causes import find_pull_to_repair
 from bot.state.feature_tables.run_requests import is_run_requested, lacks_required_label
 from bot.state.model import State
 from bot.work.ranking import is_in_backlog

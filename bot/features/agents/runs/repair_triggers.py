@@ -2,14 +2,9 @@
 
 from bot.basics.vocabulary import IssueId
 from bot.state.feature_tables.ci_runs import list_failed_head_runs
+from bot.state.feature_tables.repair_causes import format_check_key, list_postponed_requests, list_repair_causes
 from bot.state.feature_tables.repair_triggers import RepairTrigger
-from bot.state.feature_tables.repairs import (
-    Request,
-    format_check_key,
-    get_repair_state,
-    list_postponed_requests,
-    list_repair_causes,
-)
+from bot.state.feature_tables.repairs import Request, get_repair_state
 from bot.state.model import State
 
 

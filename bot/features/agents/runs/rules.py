@@ -57,7 +57,8 @@ from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.bookings import AttemptBooking, pick_larger_cost
 from bot.state.feature_tables.claims import CLAIMS, Claim, ClaimHolder, find_closing_items
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
-from bot.state.feature_tables.repairs import RepairReason, list_flaw_names, list_open_repair_requests
+from bot.state.feature_tables.repair_causes import list_flaw_names, list_open_repair_requests
+from bot.state.feature_tables.repairs import RepairReason
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.work.graph import find_reachable

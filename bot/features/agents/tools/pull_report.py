@@ -34,7 +34,8 @@ from bot.runner_api.pull_rows import FailedCheck, PullDetails, ReviewRow
 from bot.state.feature_tables.ci_runs import CI_RUNS, list_latest_failed_runs
 from bot.state.feature_tables.claims import CLAIMS, find_closing_items
 from bot.state.feature_tables.merge_tests import list_finished_tests
-from bot.state.feature_tables.repairs import find_issue_for_repair, get_repair_state, is_persons_pull, list_flaw_names
+from bot.state.feature_tables.repair_causes import find_issue_for_repair, list_flaw_names
+from bot.state.feature_tables.repairs import get_repair_state, is_persons_pull
 from bot.state.model import State
 from bot.state.visibility import may_show_code
 from bot.text.hidden_text import strip_invisible_characters

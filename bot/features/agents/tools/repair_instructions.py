@@ -16,7 +16,8 @@ from bot.runner_api.pull_rows import ReviewRow
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.joint_runs import list_pull_members
-from bot.state.feature_tables.repairs import LinePlace, list_open_repair_requests, list_postponed_requests
+from bot.state.feature_tables.repair_causes import list_open_repair_requests, list_postponed_requests
+from bot.state.feature_tables.repairs import LinePlace
 from bot.state.feature_tables.replies import AgentReply, list_standing_replies
 from bot.state.model import State
 from bot.state.own_texts import read_words_for_agent

@@ -12,16 +12,14 @@ from bot.state.feature_tables.claims import (
     list_issues_closed_by,
     list_issues_closed_instead,
 )
-from bot.state.feature_tables.repairs import (
-    REPAIRS,
+from bot.state.feature_tables.repair_causes import (
     find_pull_to_repair,
     has_unrepaired_cause,
-    is_agent_pull,
-    is_open_same_repo_pull,
     is_repair_given_up,
     list_flaw_names,
     list_repair_causes,
 )
+from bot.state.feature_tables.repairs import REPAIRS, is_agent_pull, is_open_same_repo_pull
 from bot.work.repairs import find_issue_open_to_repair
 from bot.work.status import WorkModel
 

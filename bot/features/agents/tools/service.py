@@ -58,7 +58,7 @@ from bot.state.feature_tables.claims import (
     list_issues_closed_instead,
 )
 from bot.state.feature_tables.holds import find_unsettled_question, list_excess_release_times
-from bot.state.feature_tables.repairs import list_flaw_names, list_repair_causes
+from bot.state.feature_tables.repair_causes import list_flaw_names, list_repair_causes
 from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE, is_standing_back, require_not_standing_back
 from bot.state.visibility import may_readers_know
 from bot.work.endings import is_dropped

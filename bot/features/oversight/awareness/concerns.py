@@ -25,12 +25,8 @@ from bot.state.feature_tables.claims import (
     get_stored_marks,
 )
 from bot.state.feature_tables.holds import find_open_question, list_excess_release_times
-from bot.state.feature_tables.repairs import (
-    get_repair_state,
-    is_repair_given_up,
-    list_repair_causes,
-    list_repairable_failures,
-)
+from bot.state.feature_tables.repair_causes import is_repair_given_up, list_repair_causes, list_repairable_failures
+from bot.state.feature_tables.repairs import get_repair_state
 from bot.work.count import count_plan
 from bot.work.endings import is_dropped
 from bot.work.period import find_join_time

@@ -41,7 +41,8 @@ from bot.state.feature_tables.job_waits import JOB_WAITS, JobObstacle, find_unta
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.pull_tests import find_pin_obstacle
-from bot.state.feature_tables.repairs import is_agent_pull, list_repair_causes
+from bot.state.feature_tables.repair_causes import list_repair_causes
+from bot.state.feature_tables.repairs import is_agent_pull
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
 from bot.state.reachability import find_unreachable_repos

@@ -21,7 +21,8 @@ from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_p
 from bot.state.feature_tables.merge_tests import MERGE_TESTS
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS, find_item_of_pushed_commits
-from bot.state.feature_tables.repairs import find_issue_for_repair, is_agent_pull
+from bot.state.feature_tables.repair_causes import find_issue_for_repair
+from bot.state.feature_tables.repairs import is_agent_pull
 from bot.work.plan import compute_progress, find_contained_work
 from bot.work.pulls import list_issues_worked_on
 from bot.work.status import WorkModel, is_open_issue_in_served_repo

@@ -80,7 +80,8 @@ from bot.state.feature_tables.pull_tests import (
     find_commit_result,
     get_pull_tests,
 )
-from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests, name_pull_maker
+from bot.state.feature_tables.repair_causes import list_open_repair_requests
+from bot.state.feature_tables.repairs import RepairReason, name_pull_maker
 from bot.state.model import State
 from bot.text.markdown.strip import strip_markdown
 from bot.work.count import count_plan, list_open_entries_by_plan

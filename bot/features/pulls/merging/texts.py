@@ -40,7 +40,8 @@ from bot.state.feature_tables.merges import (
     find_merge_request,
 )
 from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_obstacle, find_pin_stage
-from bot.state.feature_tables.repairs import find_issue_for_repair, is_agent_pull
+from bot.state.feature_tables.repair_causes import find_issue_for_repair
+from bot.state.feature_tables.repairs import is_agent_pull
 from bot.state.views import get_issue_ref
 from bot.system.terminal import shell_quote
 from bot.text.templates import Markdown, MessageTemplates

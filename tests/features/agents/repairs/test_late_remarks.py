@@ -10,7 +10,7 @@ from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
 from bot.runner_api.run_listing import Set
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.repairs import list_repair_causes
+from bot.state.feature_tables.repair_causes import list_repair_causes
 from tests.dashboard.visitor import Visitor, parse_form_fields
 from tests.features.agents.runs.joint_harness import API, get_short_item_name
 from tests.features.agents.runs.run_harness import PROFILE

@@ -29,15 +29,8 @@ from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion, find_open_q
 from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome
 from bot.state.feature_tables.merges import MERGE_REQUESTS, LibraryPin, MergeRequest, RequestedPull
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests, UsedStandIn
-from bot.state.feature_tables.repairs import (
-    REPAIRS,
-    RepairState,
-    Request,
-    find_pull_to_repair,
-    get_repair_state,
-    is_persons_pull,
-    list_repair_causes,
-)
+from bot.state.feature_tables.repair_causes import find_pull_to_repair, list_repair_causes
+from bot.state.feature_tables.repairs import REPAIRS, RepairState, Request, get_repair_state, is_persons_pull
 from bot.work.status import WorkModel
 from bot.work.wishes import find_pull_for_wish
 from tests.state.harness import (

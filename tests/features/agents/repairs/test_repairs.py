@@ -9,7 +9,8 @@ from bot.basics.vocabulary import HOUR, Permission, RepoName
 from bot.features.agents.teams.model import ProfileChange
 from bot.lab.sandbox import acts
 from bot.runner_api.agent_tools import Ask, Claim, Done, Inbox, Next, Release
-from bot.state.feature_tables.repairs import MAX_FAILED_REPAIRS, REPAIRS
+from bot.state.feature_tables.repair_causes import MAX_FAILED_REPAIRS
+from bot.state.feature_tables.repairs import REPAIRS
 from tests.features.agents.claims.harness import AGENTS, MINUTE
 from tests.features.agents.claims.holds_harness import render_brief_lines
 from tests.features.agents.repairs.repair_harness import ISSUE, NUMBER, OPEN_PULL_ACT, PULL, WAZAA, RepairHarness

@@ -10,7 +10,7 @@ from bot.record.clients import AgentAttemptEnding
 from bot.runner_api import runs
 from bot.state.feature_tables.accounts import get_profile_account
 from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS
-from bot.state.feature_tables.repairs import list_flaw_names
+from bot.state.feature_tables.repair_causes import list_flaw_names
 from tests.features.agents.runs.joint_harness import API, JointHarness, get_short_item_name
 from tests.features.agents.runs.run_harness import PROFILE, WAZAA, RunHarness
 

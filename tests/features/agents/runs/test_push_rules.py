@@ -18,7 +18,8 @@ from bot.state.feature_tables.joint_runs import JointRunMember
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES, PendingPush
 from bot.state.feature_tables.pull_tests import UNDELIVERED_RESULTS, CommitResult, find_commit_result
 from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS, PushedCommit
-from bot.state.feature_tables.repairs import REPAIRS, list_open_repair_requests
+from bot.state.feature_tables.repair_causes import list_open_repair_requests
+from bot.state.feature_tables.repairs import REPAIRS
 from tests.features.agents.runs.booking_harness import (
     LASTING,
     PROFILE,

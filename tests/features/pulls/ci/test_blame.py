@@ -11,7 +11,8 @@ from bot.lab.sandbox.model.check_records import NEVER_STARTED, WHY_UNSTARTED
 from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
 from bot.runner_api.agent_tools import Claim, Done
 from bot.state.feature_tables.ci_runs import has_passed_all_checks
-from bot.state.feature_tables.repairs import get_repair_state, list_flaw_names
+from bot.state.feature_tables.repair_causes import list_flaw_names
+from bot.state.feature_tables.repairs import get_repair_state
 from tests.dashboard.visitor import Visitor
 from tests.features.agents.claims.harness import MINUTE
 from tests.features.agents.repairs.repair_harness import NUMBER, PULL, WAZAA, RepairHarness

@@ -17,7 +17,7 @@ from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, LateWrite, Rule, 
 from bot.lab.sandbox.model.commits import Draft, commit
 from bot.lab.sandbox.model.records import Ref, Stamp
 from bot.lab.sandbox.model.tree import Entry, Mode
-from bot.state.feature_tables.repairs import list_open_repair_requests
+from bot.state.feature_tables.repair_causes import list_open_repair_requests
 from tests.features.pulls.merging.desk import MergeHarness, build_store
 from tests.features.pulls.merging.merging_harness import wait_for_merge_call
 from tests.lab.runs.git_harness import API

@@ -14,7 +14,7 @@ from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.lab.sandbox.journal import Requested
 from bot.record.plain import from_plain
 from bot.state.feature_tables.merges import MERGE_REQUESTS
-from bot.state.feature_tables.repairs import list_repairable_failures
+from bot.state.feature_tables.repair_causes import list_repairable_failures
 from tests.dashboard.visitor import Visitor
 from tests.features.pulls.merging.desk import FIRST, MERGE_ENABLED_POLICY, PULLS, SECOND, THIRD, MergeHarness
 from tests.replica.harness import parse_issue_name

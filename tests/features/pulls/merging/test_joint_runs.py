@@ -9,7 +9,7 @@ from bot.features.agents.runs.push_guard import WAITS_TO_MERGE_MESSAGE
 from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
-from bot.state.feature_tables.repairs import list_flaw_names
+from bot.state.feature_tables.repair_causes import list_flaw_names
 from bot.state.fold.facts import apply_fact
 from tests.choice import mark_long_except
 from tests.dashboard.visitor import Visitor

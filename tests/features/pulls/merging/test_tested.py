@@ -39,7 +39,7 @@ from bot.state.feature_tables.merge_tests import (
     list_finished_tests,
 )
 from bot.state.feature_tables.merges import find_merge_request
-from bot.state.feature_tables.repairs import list_flaw_names
+from bot.state.feature_tables.repair_causes import list_flaw_names
 from tests.features.agents.claims.harness import build_grant
 from tests.features.agents.runs import run_harness
 from tests.features.agents.runs.waits_harness import open_tested_pull

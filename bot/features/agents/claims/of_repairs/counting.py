@@ -14,15 +14,13 @@ from bot.features.agents.claims.of_repairs.facts import RepairNoted, RepairsReco
 from bot.record.kind import Fact
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.ci_runs import has_passed_all_checks, list_failed_head_runs, list_head_runs
-from bot.state.feature_tables.repairs import (
-    RepairReason,
-    RepairState,
+from bot.state.feature_tables.repair_causes import (
     find_issue_for_repair,
-    get_repair_state,
     has_unrepaired_cause,
     list_open_repair_requests,
     list_repair_causes,
 )
+from bot.state.feature_tables.repairs import RepairReason, RepairState, get_repair_state
 from bot.state.model import State
 
 MAX_COUNT_RESETS = 10

@@ -17,16 +17,18 @@ from bot.record.reverts import REVERT_PROFILE
 from bot.state.feature_tables.agents import find_agent_by_bot_login
 from bot.state.feature_tables.attempts import are_in_one_chain, is_claimed_by_runner
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, ClaimHolder, ClaimStage
-from bot.state.feature_tables.repairs import (
-    RepairReason,
-    Request,
+from bot.state.feature_tables.repair_causes import (
     find_pull_to_repair,
-    get_repair_state,
-    is_open_same_repo_pull,
-    is_taken_by_person,
     list_postponed_requests,
     list_repair_causes,
     list_repairable_failures,
+)
+from bot.state.feature_tables.repairs import (
+    RepairReason,
+    Request,
+    get_repair_state,
+    is_open_same_repo_pull,
+    is_taken_by_person,
 )
 from bot.state.feature_tables.run_requests import find_script
 from bot.state.model import State

@@ -14,12 +14,8 @@ from bot.record.action import Reply
 from bot.record.kind import Fact
 from bot.state.feature_tables.ci_runs import CheckFailureCause, RunObserved, blame_failure, list_failed_head_runs
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.feature_tables.repairs import (
-    WithheldQuestion,
-    format_failure_key,
-    get_repair_state,
-    has_unrepaired_cause,
-)
+from bot.state.feature_tables.repair_causes import format_failure_key, has_unrepaired_cause
+from bot.state.feature_tables.repairs import WithheldQuestion, get_repair_state
 from bot.state.model import State
 from bot.work.status import is_open_issue_in_served_repo
 

@@ -21,7 +21,8 @@ from bot.state.feature_tables.agents import build_roster
 from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason, Run, find_attempt
 from bot.state.feature_tables.bookings import AttemptBooking, Booking, LimitSettings, Usage
 from bot.state.feature_tables.kept_workflows import find_approved_workflows
-from bot.state.feature_tables.repairs import RepairReason, find_pull_to_repair, list_repair_causes
+from bot.state.feature_tables.repair_causes import find_pull_to_repair, list_repair_causes
+from bot.state.feature_tables.repairs import RepairReason
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.state.model import State
 

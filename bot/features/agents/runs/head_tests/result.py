@@ -25,7 +25,8 @@ from bot.state.feature_tables.merge_tests import (
 )
 from bot.state.feature_tables.merges import MergeStage, find_merge_request
 from bot.state.feature_tables.pull_tests import CommitResult, find_commit_result
-from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests
+from bot.state.feature_tables.repair_causes import list_open_repair_requests
+from bot.state.feature_tables.repairs import RepairReason
 from bot.state.model import State
 
 _START_OF_PATH = re.compile(r"(?<!\w)(?:[A-Za-z]:[\\/]|-\w[\\/]|[~.]*[\\/])|%(?:2f|5c)", re.IGNORECASE)

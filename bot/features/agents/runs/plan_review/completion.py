@@ -13,7 +13,7 @@ from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import find_joined_pull, has_state, list_pull_members, list_run_members
 from bot.state.feature_tables.plan_reviews import PlanReview, PlanReviewStage
 from bot.state.feature_tables.removed_work import list_removed_issues
-from bot.state.feature_tables.repairs import is_repair_given_up, list_repair_causes
+from bot.state.feature_tables.repair_causes import is_repair_given_up, list_repair_causes
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, lacks_required_label
 from bot.state.model import State
 from bot.work.manual_steps import is_manual_step

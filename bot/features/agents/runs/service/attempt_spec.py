@@ -26,7 +26,7 @@ from bot.state.feature_tables.merge_tests import list_finished_tests
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
 from bot.state.feature_tables.pin_rehearsals import has_failed_with_pins
 from bot.state.feature_tables.removed_work import REMOVED_WORK
-from bot.state.feature_tables.repairs import is_repair_for_whole_pull
+from bot.state.feature_tables.repair_causes import is_repair_for_whole_pull
 from bot.state.feature_tables.reverts import find_revert_task
 from bot.state.feature_tables.run_requests import find_copy_task
 from bot.state.model import State

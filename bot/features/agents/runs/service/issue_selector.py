@@ -28,7 +28,8 @@ from bot.runner_api import runs as types
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt, find_last_set_up_fault
 from bot.state.feature_tables.joint_runs import JOINT_RUNS, list_run_members
 from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS, find_unapproved_workflows
-from bot.state.feature_tables.repairs import RepairReason, is_persons_pull, list_flaw_names
+from bot.state.feature_tables.repair_causes import list_flaw_names
+from bot.state.feature_tables.repairs import RepairReason, is_persons_pull
 from bot.state.feature_tables.taken import find_taken_reason
 from bot.work.graph import find_reachable
 from bot.work.manual_steps import is_manual_step

@@ -17,7 +17,7 @@ from bot.state.feature_tables.attempts import AGENT_RUNS, Run
 from bot.state.feature_tables.bookings import AttemptBooking
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.comment_receipts import get_receipt, name_comment_version, name_wish_version
-from bot.state.feature_tables.repairs import list_open_repair_requests, list_postponed_requests
+from bot.state.feature_tables.repair_causes import list_open_repair_requests, list_postponed_requests
 from bot.state.feature_tables.wishes import WISHES
 from bot.state.model import State
 

@@ -18,7 +18,8 @@ from bot.record.fact import ItemObserved
 from bot.record.inbound import CommitsPushed
 from bot.record.payload import Decided, Payload, Received
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.repairs import REPAIRS, find_issue_for_repair, get_repair_state, list_repair_causes
+from bot.state.feature_tables.repair_causes import find_issue_for_repair, list_repair_causes
+from bot.state.feature_tables.repairs import REPAIRS, get_repair_state
 
 MIN_CONFLICT_POLL_INTERVAL = Duration(2_000)
 """The first wait before GitHub is asked again about conflicts. The wait doubles while GitHub has no answer yet."""

@@ -14,7 +14,7 @@ from bot.state.feature_tables.attempts import AGENT_RUNS, find_attempt
 from bot.state.feature_tables.bookings import AttemptBooking
 from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS, PushedCommit, map_weakening_commits
 from bot.state.feature_tables.removed_work import REMOVED_WORK
-from bot.state.feature_tables.repairs import is_repair_for_whole_pull
+from bot.state.feature_tables.repair_causes import is_repair_for_whole_pull
 
 
 def build_pushed_commit(

@@ -9,7 +9,8 @@ from bot.features.pulls.merging.observed.dropped_work import list_pulls_with_dro
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import MARKS
 from bot.state.feature_tables.joint_runs import JOINT_RUNS
-from bot.state.feature_tables.repairs import REPAIRS, find_issue_for_repair, is_push_allowed, list_repair_causes
+from bot.state.feature_tables.repair_causes import find_issue_for_repair, list_repair_causes
+from bot.state.feature_tables.repairs import REPAIRS, is_push_allowed
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, lacks_required_label
 from bot.state.imports import is_filled_by_scan
 from bot.state.model import State

@@ -25,7 +25,8 @@ from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
 from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS
 from bot.state.feature_tables.merges import find_merge_request, is_awaiting_merge
-from bot.state.feature_tables.repairs import find_pull_to_repair, get_repair_state, is_taken_by_person
+from bot.state.feature_tables.repair_causes import find_pull_to_repair
+from bot.state.feature_tables.repairs import get_repair_state, is_taken_by_person
 from bot.state.feature_tables.run_requests import find_script
 from bot.state.feature_tables.wishes import WISHES, list_wishes, may_grow_by_wish
 from bot.work.endings import is_done

@@ -13,15 +13,13 @@ from bot.state.feature_tables.ci_runs import (
 from bot.state.feature_tables.job_waits import find_untaken_job
 from bot.state.feature_tables.merges import find_request_to_show
 from bot.state.feature_tables.pull_tests import find_pin_obstacle
-from bot.state.feature_tables.repairs import (
+from bot.state.feature_tables.repair_causes import (
     find_issue_for_repair,
-    get_repair_state,
-    is_agent_pull,
-    is_push_allowed,
     is_repair_given_up,
     list_open_repair_requests,
     list_repair_causes,
 )
+from bot.state.feature_tables.repairs import get_repair_state, is_agent_pull, is_push_allowed
 from bot.state.model import State
 from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel

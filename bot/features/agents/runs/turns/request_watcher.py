@@ -21,7 +21,8 @@ from bot.record.readings import DRAFTING_KIND
 from bot.state.feature_tables.approvals import find_current_approval
 from bot.state.feature_tables.consent import REQUEST_WAITS, RequestWait, list_request_waits
 from bot.state.feature_tables.job_waits import JobObstacle
-from bot.state.feature_tables.repairs import REPAIRS, find_pull_to_repair, is_push_allowed
+from bot.state.feature_tables.repair_causes import find_pull_to_repair
+from bot.state.feature_tables.repairs import REPAIRS, is_push_allowed
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.work.named_people import NamedPeople

@@ -17,7 +17,7 @@ from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repos
 from bot.state.feature_tables.attempts import AGENT_RUNS, is_claimed_by_runner
 from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, Claim, ClaimHolder
-from bot.state.feature_tables.repairs import find_pull_to_repair
+from bot.state.feature_tables.repair_causes import find_pull_to_repair
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, find_script, lacks_required_label
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.work.plan import find_remaining_items

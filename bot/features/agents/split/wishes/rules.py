@@ -28,7 +28,8 @@ from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.joint_runs import find_joined_pull
-from bot.state.feature_tables.repairs import RepairInstruction, Request, get_repair_state, takes_remarks
+from bot.state.feature_tables.repair_causes import takes_remarks
+from bot.state.feature_tables.repairs import RepairInstruction, Request, get_repair_state
 from bot.state.feature_tables.wishes import Wish, WishNoted, WishStage, list_wishes
 from bot.state.model import State
 

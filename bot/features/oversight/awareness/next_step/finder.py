@@ -29,7 +29,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_sequence import is_pull
 from bot.state.feature_tables.landings import LANDINGS
 from bot.state.feature_tables.merges import MergeStage, find_merge_request
-from bot.state.feature_tables.repairs import find_issue_for_repair, is_repair_given_up, list_repair_causes
+from bot.state.feature_tables.repair_causes import find_issue_for_repair, is_repair_given_up, list_repair_causes
 from bot.state.feature_tables.replies import list_standing_replies
 from bot.state.feature_tables.wishes import list_wishes
 from bot.state.model import State

@@ -22,7 +22,8 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.clients import REMARK_REASONS
 from bot.record.link import Origin
 from bot.state.feature_tables.comment_receipts import map_delivered_versions
-from bot.state.feature_tables.repairs import is_persons_pull, list_open_repair_requests, takes_remarks
+from bot.state.feature_tables.repair_causes import list_open_repair_requests, takes_remarks
+from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.model import State
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.images import list_image_addresses

@@ -10,12 +10,8 @@ from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
 from bot.state.feature_tables.attempts import AGENT_RUNS, find_intervention_reason
 from bot.state.feature_tables.comment_receipts import list_handed_versions, map_delivered_versions
 from bot.state.feature_tables.holds import find_open_question
-from bot.state.feature_tables.repairs import (
-    find_issue_for_repair,
-    get_repair_state,
-    list_open_repair_requests,
-    takes_remarks,
-)
+from bot.state.feature_tables.repair_causes import find_issue_for_repair, list_open_repair_requests, takes_remarks
+from bot.state.feature_tables.repairs import get_repair_state
 from bot.state.model import State
 from bot.work.surrounding_plans import list_nearest_plans
 

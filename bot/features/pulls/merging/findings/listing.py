@@ -26,12 +26,8 @@ from bot.state.feature_tables.merges import RequestedPull
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS
 from bot.state.feature_tables.pull_tests import list_unmoved_pins
 from bot.state.feature_tables.removed_work import list_removed_issues
-from bot.state.feature_tables.repairs import (
-    RepairReason,
-    is_repair_running,
-    list_open_repair_requests,
-    list_repair_causes,
-)
+from bot.state.feature_tables.repair_causes import list_open_repair_requests, list_repair_causes
+from bot.state.feature_tables.repairs import RepairReason, is_repair_running
 from bot.state.feature_tables.replies import list_standing_replies
 from bot.state.feature_tables.wishes import WishStage
 from bot.state.model import State

@@ -28,7 +28,8 @@ from bot.state.feature_tables.merges import GitHubOnly, MergeRequest, RequestedP
 from bot.state.feature_tables.pin_rehearsals import awaits_repair_of_pins
 from bot.state.feature_tables.pull_tests import find_pin_obstacle, find_pin_stage, list_stand_ins
 from bot.state.feature_tables.removed_work import list_removed_issues
-from bot.state.feature_tables.repairs import RepairReason, list_open_repair_requests
+from bot.state.feature_tables.repair_causes import list_open_repair_requests
+from bot.state.feature_tables.repairs import RepairReason
 from bot.state.model import State
 from bot.work.closing import is_closed_by_github
 

@@ -1,14 +1,13 @@
 """Finds the repair that a merge would cut short, and the item at which a person can call it off. Pure."""
 
 from bot.basics.vocabulary import IssueId
+from bot.state.feature_tables.repair_causes import find_issue_for_repair, list_open_repair_requests
 from bot.state.feature_tables.repairs import (
     RepairReason,
-    find_issue_for_repair,
     get_repair_state,
     is_agent_pull,
     is_push_allowed,
     is_repair_running,
-    list_open_repair_requests,
 )
 from bot.state.model import State
 from bot.work.stops import has_own_stop

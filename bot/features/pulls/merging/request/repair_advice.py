@@ -10,14 +10,13 @@ from bot.state.feature_tables.merges import (
     UntestedReason,
     find_merge_request,
 )
+from bot.state.feature_tables.repair_causes import find_issue_for_repair, takes_remarks
 from bot.state.feature_tables.repairs import (
-    find_issue_for_repair,
     get_repair_state,
     is_open_same_repo_pull,
     is_persons_pull,
     is_push_allowed,
     is_repair_running,
-    takes_remarks,
 )
 from bot.state.feature_tables.run_requests import is_meant_for_runner
 from bot.state.model import State

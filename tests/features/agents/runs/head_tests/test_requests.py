@@ -15,7 +15,7 @@ from bot.record.clients import AgentAttemptEnding
 from bot.record.payload import PolicyAdopted
 from bot.record.proof import BrokenFile, CommitProof, FileCheck, FileFault
 from bot.runner_api.jobs import TakeJob
-from bot.state.feature_tables.repairs import list_repair_causes
+from bot.state.feature_tables.repair_causes import list_repair_causes
 from tests.dashboard.visitor import Visitor
 from tests.features.agents.claims.harness import MINUTE
 from tests.features.agents.runs.head_tests.harness import (

@@ -39,7 +39,7 @@ from bot.state.feature_tables.merge_tests import (
 from bot.state.feature_tables.merges import MergeTestRequest, RequestedPull
 from bot.state.feature_tables.pin_rehearsals import select_off_base_pulls
 from bot.state.feature_tables.pull_tests import get_pull_tests, list_stand_ins
-from bot.state.feature_tables.repairs import find_issue_for_repair
+from bot.state.feature_tables.repair_causes import find_issue_for_repair
 from bot.state.feature_tables.run_requests import find_script
 from bot.work.requests import list_merge_requests
 
