@@ -6,8 +6,7 @@ relations and look for deletions. One more has a repository read at once after a
 The list of repositories also shows whether GitHub can be reached. While it cannot, nothing else is asked.
 """
 
-from collections import deque
-from collections.abc import Awaitable, Callable, Iterable
+from collections.abc import Awaitable, Callable
 from functools import partial
 from hashlib import sha256
 
@@ -19,13 +18,15 @@ from bot.basics.vocabulary import HOUR, Duration, InstallationId, Instant, Issue
 from bot.features.upkeep.polling import comparing, schedule
 from bot.features.upkeep.polling.ci_results import CiResultPoll
 from bot.features.upkeep.polling.own_changes import find_repository_of_item_change, list_own_changes
+from bot.features.upkeep.polling.pacing import PollPacing
 from bot.features.upkeep.polling.repository import POLL_CAUSE_PREFIX, RepositoryPoll
+from bot.features.upkeep.polling.slots import MAX_CONCURRENT_POLLS, PollSlots
 from bot.features.upkeep.polling.urgency import rank_repositories
 from bot.features.upkeep.polling.webhooks import build_push_webhook
 from bot.github import changes, listing, reader
 from bot.github.changes import PushedRepository
 from bot.github.objects import to_instant
-from bot.github.port import Call, GitHubAnswer, Outcome
+from bot.github.port import Call, Outcome
 from bot.github.reader import NotOffered
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.admission import (
@@ -41,7 +42,6 @@ from bot.orchestrator.runtime.scheduler import WakeSignal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.orchestrator.sync.repository_import import ImportTask, RepositoryImport
 from bot.orchestrator.sync.survey import has_same_listed_fields
-from bot.record.inbound import RepositorySnapshot
 from bot.record.payload import WebhookDeliveriesReconciled
 from bot.record.policy import is_selected
 from bot.state.feature_tables.merges import MERGE_REQUESTS
@@ -53,10 +53,6 @@ POLLING_BEGAN_KEY = f"{POLL_CAUSE_PREFIX}began"
 """The key of the log entry that says when polling first started."""
 POLLING_PROGRESS_KEY = f"{POLL_CAUSE_PREFIX}complete"
 """The key of the log entries that say up to when all changes are in the log."""
-MAX_CONCURRENT_POLLS = 4
-"""The most repositories that are read at the same time."""
-MAX_COUNTED_REQUESTS_PER_HOUR = 1_500
-"""Polling slows down once this many requests within an hour have counted against the rate limit."""
 DELETION_CHECK_REQUESTS_PER_HOUR = 150
 """The requests per hour that the daily search for deletions may use."""
 MAX_WAIT_FOR_ITEM = Duration(20_000)
@@ -84,7 +80,7 @@ class _PolledRepository(Struct):
 
 
 class Poller(FeatureWorker):
-    """The worker that polls all served repositories. It also implements ``ImportPacing``."""
+    """The worker that polls all served repositories."""
 
     def __init__(self, context: WorkerContext, around: GatherDependencies) -> None:
         super().__init__(context, around)
@@ -94,9 +90,8 @@ class Poller(FeatureWorker):
         """When GitHub last listed the repositories, or 0 while that fails."""
         self._polling_began_at = Instant(0)
         self._resume_from = Instant(0)
-        self._counted_request_times: deque[Instant] = deque()
-        self._running_poll_count = 0
-        self._waiting_polls: list[tuple[RepoId, WakeSignal]] = []
+        self._pacing = PollPacing(context)
+        self._slots = PollSlots(context.scheduler, self._get_poll_rank)
         self._ranks: dict[RepoId, int] = {}
         self._relist_signal = WakeSignal(context.scheduler)
         self._ci_poll = CiResultPoll()
@@ -181,14 +176,14 @@ class Poller(FeatureWorker):
         call = reader.build_installations_call()
         parse_installations = reader.read_installations
         installations = filter_ecosystem_installations(
-            await listing.fetch_all_pages(self.send, call, parse_installations), context.state
+            await listing.fetch_all_pages(self._pacing.send, call, parse_installations), context.state
         )
         is_first = self._last_listing is None
         missing = self._list_served_repositories()
         for installation in installations:
             call = reader.build_installation_repositories_call(installation.id)
             try:
-                reachable = await listing.fetch_all_pages(self.send, call, _parse_repository_page)
+                reachable = await listing.fetch_all_pages(self._pacing.send, call, _parse_repository_page)
             except NotOffered:  # the survey reports that
                 missing = {
                     repo: installation_id
@@ -309,7 +304,7 @@ class Poller(FeatureWorker):
         affordable = self._context.count_affordable_reads(self._pace.per_minute)
         pace = schedule.limit_request_rate(self._pace, affordable)
         schedules = schedule.compute_poll_schedules(
-            changed_at, pace, self._context.now, is_saving_requests=self._is_request_budget_spent()
+            changed_at, pace, self._context.now, is_saving_requests=self._pacing.is_budget_spent()
         )
         if wake and len(schedules) > MAX_CONCURRENT_POLLS and not self._pace.is_beside_webhooks:
             self._ranks = rank_repositories(self._context.state)
@@ -377,12 +372,7 @@ class Poller(FeatureWorker):
 
     async def _poll_in_turn(self, repo: RepoId, served: _PolledRepository) -> None:
         """Poll one repository once, after waiting until fewer than ``MAX_CONCURRENT_POLLS`` others are being read."""
-        if self._running_poll_count >= MAX_CONCURRENT_POLLS:
-            turn = WakeSignal(self._context.scheduler)
-            self._waiting_polls.append((repo, turn))
-            await turn.wait()
-        else:
-            self._running_poll_count += 1
+        await self._slots.acquire(repo)
         try:
             if self._may_send_requests() and self._can_poll(repo):
                 changed_before = served.poll.changed_at
@@ -397,12 +387,7 @@ class Poller(FeatureWorker):
                 if not self._pace.is_beside_webhooks:
                     self._context.freshness.note_read(repo, started_at)
         finally:
-            if self._waiting_polls:
-                next_poll = min(self._waiting_polls, key=lambda waiting: self._get_poll_rank(waiting[0]))
-                self._waiting_polls.remove(next_poll)
-                next_poll[1].set()
-            else:
-                self._running_poll_count -= 1
+            self._slots.release()
 
     async def _try_task(self, repo: RepoId, task: ImportTask) -> bool:
         """Run ``task`` for ``repo``, record a failure, and return whether it succeeded.
@@ -443,7 +428,7 @@ class Poller(FeatureWorker):
             gap = min(interval, HOUR) // max(len(repos), 1) if repos else self._pace.repositories
             await context.scheduler.sleep_until(Instant(context.now + gap))
             repo = min(filter(self._can_poll, repos), key=get_sort_key, default=None)
-            if repo is None or not self._may_send_requests() or self._is_request_budget_spent():
+            if repo is None or not self._may_send_requests() or self._pacing.is_budget_spent():
                 continue
             if get_sort_key(repo)[0] + interval <= context.now + gap:
                 self._repositories[repo].compared[comparison_name] = context.now
@@ -507,7 +492,7 @@ class Poller(FeatureWorker):
         ci_poll = self._ci_poll
         while True:
             await context.scheduler.sleep_until(Instant(context.now + self._pace.active))
-            if not context.state.links_of or not self._may_send_requests() or self._is_request_budget_spent():
+            if not context.state.links_of or not self._may_send_requests() or self._pacing.is_budget_spent():
                 continue
             polls = {repo: served.poll for repo, served in self._repositories.items() if self._can_poll(repo)}
             if target := ci_poll.pick_next_commit(context.state, polls, self._pace, context.now):
@@ -526,7 +511,7 @@ class Poller(FeatureWorker):
         context = self._context
         started_at = self._context.now
         await comparing.detect_deletions(self._make_import(repo))
-        request_count = sum(sent_at >= started_at for sent_at in self._counted_request_times)
+        request_count = self._pacing.count_requests_since(started_at)
         gap = min(self._pace.deletions, HOUR) // DELETION_CHECK_REQUESTS_PER_HOUR
         await context.scheduler.sleep_until(Instant(started_at + request_count * gap))
 
@@ -542,45 +527,16 @@ class Poller(FeatureWorker):
         if not self._pace.is_beside_webhooks and complete_until >= context.state.reconciled_until + HOUR:
             await context.propose(WebhookDeliveriesReconciled(complete_until), POLLING_PROGRESS_KEY)
 
-    def _is_request_budget_spent(self) -> bool:
-        """Return whether polling has used its share of the rate limit within the last hour."""
-        while self._counted_request_times and self._counted_request_times[0] <= self._context.now - HOUR:
-            self._counted_request_times.popleft()
-        return len(self._counted_request_times) >= MAX_COUNTED_REQUESTS_PER_HOUR
-
     def _make_import(self, repo: RepoId) -> RepositoryImport:
-        """Return a ``RepositoryImport`` for ``repo`` that is paced by this poller, through which a poll reaches GitHub
-        and the log.
-        """
+        """Return the ``RepositoryImport`` through which a poll of ``repo`` reaches GitHub and the log."""
         return RepositoryImport(
             repo=repo,
             since=self._context.state.applied_index,
             changed=Instant(0),
             context=self._context,
             around=self._gather_dependencies,
-            way=self,
+            way=self._pacing,
         )
-
-    async def send(self, call: Call) -> Outcome:
-        """Send ``call`` in the background, and record it if it counts against the rate limit."""
-        outcome = await self._context.send(call, background=True)
-        if isinstance(outcome, GitHubAnswer) and outcome.is_counted_by_rate_limit and call.installation is not None:
-            self._counted_request_times.append(self._context.now)
-        return outcome
-
-    async def yield_to_other_work(self) -> None:
-        """Return at once, since what a poll finds is as urgent as a webhook."""
-
-    async def run_import_tasks(self, *tasks: ImportTask) -> None:
-        for task in tasks:
-            await task()
-
-    async def prefetch_named_repositories(self, home: RepositorySnapshot, texts: Iterable[str]) -> None:
-        """Do nothing, since the survey has found all repositories that ``texts`` may name."""
-
-    def should_skip_refused_list(self, what: str) -> bool:
-        """Always continue without a list that GitHub refuses."""
-        return True
 
 
 def _parse_repository_page(page: Outcome) -> list[PushedRepository]:

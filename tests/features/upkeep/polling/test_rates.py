@@ -8,7 +8,7 @@ import pytest
 import yaml
 
 from bot.basics.vocabulary import DAY, HOUR, Instant, ItemState, RepoId, RepoName
-from bot.features.upkeep.polling import worker
+from bot.features.upkeep.polling import pacing
 from bot.features.upkeep.polling.schedule import MAX_OTHER_LISTS, compute_poll_schedules, limit_request_rate
 from bot.github.limits import MINUTE
 from bot.lab.sandbox import acts
@@ -47,7 +47,7 @@ def test_active_repository_is_polled_at_the_slow_rate_once_the_budget_is_used_up
 @pytest.mark.slow
 def test_polling_slows_down_after_its_hourly_request_budget(monkeypatch: pytest.MonkeyPatch) -> None:
     def count_requests(budget: int) -> int:
-        monkeypatch.setattr(worker, "MAX_COUNTED_REQUESTS_PER_HOUR", budget)
+        monkeypatch.setattr(pacing, "MAX_COUNTED_REQUESTS_PER_HOUR", budget)
         harness = PollingHarness()
         harness.comment("anna", "WAZAA#29", "Hello")
         start = harness.catch_up().now
