@@ -5,23 +5,18 @@ until a maintainer approves it, and hidden text is removed. The crew's process h
 answers.
 """
 
-from collections import defaultdict
-from collections.abc import Collection, Container, Iterable, Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Collection, Container, Iterable, Mapping
 from copy import replace
 from functools import partial
 from typing import Any
 
 from bot.api.attributed_text import TextTrustChecker
 from bot.basics.errors import Outage
-from bot.basics.record import Record
-from bot.basics.vocabulary import FactId, InstallationId, Instant, IssueId, ItemState, Permission, RepoId, TextId
+from bot.basics.vocabulary import FactId, Instant, IssueId, ItemState, Permission, RepoId, TextId
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, PlanLineKind, TheoryFact, WorkFact
 from bot.crews.proposal import (
     CODE_LOOKUPS,
-    MAX_PROPOSED_BODY_LENGTH,
     MAX_PROPOSED_ISSUES,
-    MAX_PROPOSED_TITLE_LENGTH,
     FileQuestion,
     LookupKind,
     LookupQuestion,
@@ -32,21 +27,23 @@ from bot.crews.split.due_steps import Remark, dump_prompt_json
 from bot.features.agents.proposals.code.lookup_records import FileLookupRecords
 from bot.features.agents.proposals.code.tools import CodeTools
 from bot.features.agents.proposals.earlier_work.reader import MAX_NAMED_CHARS, NamedItemReader
-from bot.features.agents.proposals.flaws import ProposalFlaw, ProposalProblem
-from bot.features.agents.proposals.names import list_destination_repos, resolve_item_name, resolve_repository_name
+from bot.features.agents.proposals.flaws import ProposalProblem
+from bot.features.agents.proposals.names import resolve_item_name, resolve_repository_name
 from bot.features.agents.proposals.passages.whole_plan import get_plan_version, read_whole_plan
 from bot.features.agents.proposals.repositories import list_given_repositories
 from bot.features.agents.proposals.texts import TEXTS
 from bot.features.agents.proposals.verified import VerifiedProposal
 from bot.features.agents.split import paths, verify
 from bot.features.agents.split.dependency_check import advise_on_dependencies
-from bot.features.agents.split.discussion import MAX_DISCUSSION_CHARS, PlanComment, PlanComments, fetch_discussion
+from bot.features.agents.split.destinations import Destinations
+from bot.features.agents.split.discussion import MAX_DISCUSSION_CHARS, PlanComments, fetch_discussion
 from bot.features.agents.split.open_lines import list_lines_without_work
+from bot.features.agents.split.planner_advice import PLANNER_ADVICE
+from bot.features.agents.split.surroundings import PlanSurroundings, group_users, list_destinations
 from bot.features.plans.drafts.stamps import list_linked_work
 from bot.features.plans.drafts.writers import briefing
 from bot.github import reader
 from bot.github.files.tree import FileTree
-from bot.github.port import Call
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
@@ -67,81 +64,10 @@ MAX_LOOKUPS = 60
 MAX_SEARCH_RESULTS = 8
 MAX_OPEN_ITEMS = 40
 """The maximum number of open items in an agent's prompt, besides those that resemble the plan."""
-MAX_LISTED_REPOSITORIES = 200
 MAX_LISTED_NAMES = 20
 """The maximum number of linked items of one kind in an answer, and of repositories in a piece of advice."""
 MAX_SHOWN_BODY_CHARS = 3_000
 """The maximum number of code points that the crew sees of an item's body."""
-MAX_REPO_DESCRIPTION_CHARS = 120
-"""The maximum number of code points that the crew sees of a repository's description."""
-_MAX_REPOSITORY_PAGES = 10
-
-_PLANNER_ADVICE = {
-    ProposalFlaw.MALFORMED: "Give each issue its own key (N1, N2 …) and a title. A skill is one word.",
-    ProposalFlaw.TOO_LONG: f"A title has at most {MAX_PROPOSED_TITLE_LENGTH} characters "
-    f"and a body {MAX_PROPOSED_BODY_LENGTH}; "
-    f"an issue has at most {verify.MAX_SKILLS_PER_ISSUE} skills and {verify.MAX_NEEDS_PER_ISSUE} needs.",
-    ProposalFlaw.TOO_MANY: f"Propose at most {MAX_PROPOSED_ISSUES} issues. Group the work into larger ones.",
-    ProposalFlaw.PASSAGES: "Each of its passages must be a range of the plan's line numbers, from first to last.",
-    ProposalFlaw.REPOSITORY: "No issue can be filed in this repository. Choose one of: {repositories}.",
-    ProposalFlaw.UNKNOWN_ITEM: "It needs or cites something that does not exist. Use only keys of this "
-    "proposal, and items that you were shown, each with its repository.",
-    ProposalFlaw.CYCLE: "Its needs form a cycle, so it could never start. Remove one of them.",
-    ProposalFlaw.DUPLICATE: "It repeats the item named here, or else an earlier issue of this proposal. "
-    "Remove it, and list its lines as left out if no issue covers them.",
-    ProposalFlaw.NO_QUOTE: "Its quote is not in the plan. Copy a few words of the plan exactly.",
-    ProposalFlaw.NO_CRITERIA: "Its body has no list of acceptance criteria.",
-    ProposalFlaw.MENTION: "Remove each @name, or put it in backticks if it is code.",
-    ProposalFlaw.COMMAND: "No line may be a command for ecos.",
-    ProposalFlaw.MARKUP: "Remove HTML, images and invisible text. Put code with < in backticks.",
-    ProposalFlaw.ADDRESS: "Remove each link and web address that the plan does not have. One that is a "
-    "value in code may stay in backticks, unless a command fetches it from another machine.",
-    ProposalFlaw.HIDDEN_NAME: "Name no repository but these: {repositories}.",
-    ProposalFlaw.PRIVATE_CODE: "It has words, names or paths from files that the readers of its repository "
-    "may not see. Say what is wanted in the plan's own words.",
-    ProposalFlaw.UNCOVERED: "No issue covers this line. Add it to the lines of one, or to left_out with a "
-    "reason in plain words.",
-}
-"""What the planner is told to do about each flaw. People read the texts of the proposal's comment instead."""
-
-
-class PlanSurroundings(Record):
-    """What an agent gets in place of the crew's tools."""
-
-    destinations: Mapping[RepoId, tuple[str, str]]
-    """The name and the description of each repository in which issues can be filed, the likeliest first."""
-    skills: Sequence[str]
-    items: Mapping[IssueId, object]
-    """The items that may be the same work."""
-    named_items: Mapping[IssueId, object]
-    comments: Sequence[PlanComment]
-    uses: Mapping[tuple[RepoId, RepoId], tuple[str, str]]
-    """The names of each library and of a repository that uses it directly."""
-
-    def describe(self, covered_repos: Container[RepoId]) -> dict[str, object]:
-        """Return the data for the prompt of an agent that may know only of ``covered_repos``."""
-        destinations = [row for repo, row in self.destinations.items() if repo in covered_repos]
-        return {
-            **_list_destinations(destinations),
-            **_group_users(names for repos, names in self.uses.items() if all(repo in covered_repos for repo in repos)),
-            "skills": self.skills,
-            "existing_items": [row for item, row in self.items.items() if item.repo in covered_repos],
-            "named_items": [row for item, row in self.named_items.items() if item.repo in covered_repos],
-            "maintainers_comments": self.comments,
-        }
-
-
-def _list_destinations(rows: Sequence[tuple[str, str]]) -> dict[str, object]:
-    listed = dict(rows[:MAX_LISTED_REPOSITORIES])
-    return {"repositories": listed, **({"not_listed": len(rows) - len(listed)} if len(rows) > len(listed) else {})}
-
-
-def _group_users(uses: Iterable[tuple[str, str]]) -> dict[str, object]:
-    users_by_library = defaultdict[str, list[str]](list)
-    for library, user in uses:
-        users_by_library[library].append(user)
-    rows = {library: ", ".join(users) for library, users in users_by_library.items()}
-    return {"libraries_and_the_repositories_that_use_them": rows} if rows else {}
 
 
 class SplitLookups(TextTrustChecker):
@@ -158,11 +84,9 @@ class SplitLookups(TextTrustChecker):
         self._search_index: TfidfIndex[IssueId] | None = None
         self._lookup_count = 0
         self._remarks_already_made: set[Remark] = set()
-        self._listed_installations: set[InstallationId] = set()
-        self._descriptions: dict[RepoId, str] = {}
-        self._repos_without_issues: set[RepoId] = set()
         self._knows_all_files_read = True
         self.code_tools = CodeTools(plan, context, self._build_audience)
+        self._destinations = Destinations(plan, context, self.code_tools, self._build_audience)
         self._discussion: PlanComments | None = None
         self._named_items: Mapping[IssueId, object] | None = None
         self._shown_item_ids: set[IssueId] = set()
@@ -254,20 +178,20 @@ class SplitLookups(TextTrustChecker):
         return replace(base_brief, theory=theory, work=work, omitted=omitted, text=text)
 
     async def answer_question(self, brief: Brief, question: LookupQuestion) -> str:
-        """Answer one call of a crew's tool, as JSON. This implements ``Job.ask``."""
+        """Answer one call of a crew's tool, as JSON. This implements ``CrewRequest.ask``."""
         answering = self._dispatch_question(brief, question)
         return dump_prompt_json(await self._context.scheduler.start(answering, persistent=True))
 
     async def verify_model_proposal(self, proposal: Proposal, brief: Brief) -> VerifiedProposal:
         """Verify a model's proposal. That runs in a thread, since the proposal is compared with thousands of titles."""
-        await self._fetch_repository_details()
+        await self._destinations.fetch_details()
         marked_proposal = await self.mend_paths(proposal)
         discussion = await self._fetch_comments(MAX_DISCUSSION_CHARS)
         await self._fetch_named_items(brief)  # After a restart, this tells which diffs the crew has seen.
         texts = (brief.text, *(comment.text for comment in discussion.comments))
         brief = replace(brief, text="\n\n".join(texts))  # an issue may quote a comment
         lookup_results = verify.LookupResults(
-            repos_without_issues=frozenset(self._repos_without_issues),
+            repos_without_issues=frozenset(self._destinations.without_issues),
             quotes_private_code=self.code_tools.make_leak_check(brief, is_record_complete=self._knows_all_files_read),
         )
         check = partial(verify.verify_proposal, lookup_results=lookup_results)
@@ -313,7 +237,7 @@ class SplitLookups(TextTrustChecker):
         open_items.sort(key=lambda item: -items[item].updated_at)
         candidates = dict.fromkeys((*similar, *open_items[:MAX_OPEN_ITEMS]))
         return PlanSurroundings(
-            destinations=await self._fetch_destinations(),
+            destinations=await self._destinations.describe(),
             skills=verify.list_roster_skills(self._build_audience()),
             items=await self._summarize_items(candidates, MAX_LISTED_NAMES + MAX_OPEN_ITEMS),
             named_items=await self._fetch_named_items(brief),
@@ -459,9 +383,9 @@ class SplitLookups(TextTrustChecker):
 
     async def _describe_destinations(self, _: str) -> dict[str, object]:
         """Answer the repositories tool with the repositories in which issues can be filed, and the known skills."""
-        rows = [*(await self._fetch_destinations()).values()]
-        users = _group_users(self._name_uses().values())
-        return {**_list_destinations(rows), **users, "skills": verify.list_roster_skills(self._build_audience())}
+        rows = [*(await self._destinations.describe()).values()]
+        users = group_users(self._name_uses().values())
+        return {**list_destinations(rows), **users, "skills": verify.list_roster_skills(self._build_audience())}
 
     def _name_uses(self) -> dict[tuple[RepoId, RepoId], tuple[str, str]]:
         """Name each library with each of its users. A use is a line of the user's code, and is shown as that is."""
@@ -471,39 +395,6 @@ class SplitLookups(TextTrustChecker):
             for use in list_uses(audience.state)
             if self._reads_code and audience.can_name_repo(use.library) and audience.may_read_code(use.user)
         }
-
-    async def _fetch_destinations(self) -> dict[RepoId, tuple[str, str]]:
-        await self._fetch_repository_details()
-        audience = self._build_audience()
-        return {
-            repo: (
-                audience.render_repo_name(repo),
-                to_plain_line(self._descriptions.get(repo, ""), MAX_REPO_DESCRIPTION_CHARS),
-            )
-            for repo in self._rank_destinations()
-        }
-
-    async def _fetch_repository_details(self) -> None:
-        """Fetch the descriptions of the repositories in which issues may be filed, and which of them have
-        issues turned off.
-        """
-        installations = (self.state.repositories[repo].installation for repo in self._rank_destinations())
-        for installation in sorted({*filter(None, installations)} - self._listed_installations):
-            with suppress(Outage):  # the next lookup asks again
-                await self._fetch_installation_repositories(installation)
-                self._listed_installations.add(installation)
-
-    async def _fetch_installation_repositories(self, installation: InstallationId) -> None:
-        call: Call | None = reader.build_installation_repositories_call(installation)
-        for _ in range(_MAX_REPOSITORY_PAGES):
-            if call is None:
-                break
-            outcome = await self._context.send(call)
-            for repository in reader.read_full_repositories(outcome):
-                self._descriptions[repository.id] = repository.description or ""
-                if repository.has_issues is False:
-                    self._repos_without_issues.add(repository.id)
-            call = reader.build_next_page_call(call, outcome)
 
     async def _read_readme(self, name: str) -> object:
         return await self.code_tools.answer_tool_call(LookupKind.README, FileQuestion(name, "", ""))
@@ -540,28 +431,12 @@ class SplitLookups(TextTrustChecker):
 
     def _advise_on_problem(self, problem: ProposalProblem, covered_repos: Container[RepoId]) -> dict[str, str]:
         audience = self._build_audience()
-        destinations = [repo for repo in self._rank_destinations() if repo in covered_repos]
+        destinations = [repo for repo in self._destinations.rank() if repo in covered_repos]
         names = ", ".join(map(audience.render_repo_name, destinations[:MAX_LISTED_NAMES]))
-        advice = _PLANNER_ADVICE[problem.flaw].format(repositories=names)
+        advice = PLANNER_ADVICE[problem.flaw].format(repositories=names)
         if problem.item and problem.item.repo in covered_repos:
             advice += f" The item: {audience.render_short_name(problem.item)}."
         return {"key": problem.key, "text": advice}
-
-    def _rank_destinations(self) -> list[RepoId]:
-        """List the repositories in which issues can be filed: the plan's own, those of its work, and then the
-        others by name.
-        """
-        state = self.state
-        work_repos = {item.repo for item in list_linked_work(self._plan, state)}
-        return sorted(
-            {*list_destination_repos(self._plan, self._build_audience(), self.code_tools.chosen_repos)}
-            - self._repos_without_issues,
-            key=lambda repo: (
-                repo != self._plan.repo,
-                repo not in work_repos,
-                str(state.repositories[repo].snapshot.name).casefold(),
-            ),
-        )
 
     def _build_audience(self) -> Audience:
         """Build the audience of the plan's readers. It reads texts without the cache, which is not thread-safe."""
