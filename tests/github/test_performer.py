@@ -55,7 +55,7 @@ def stage() -> ActionHarness:
 def build_label_task(stage: ActionHarness, present: bool, **more: Any) -> WriteTask:
     """Return a task that adds or removes the blocked label. ``more`` overrides fields of the task."""
     aspect = RefreshItemAspect(stage.item, BLOCKED_LABEL)
-    return stage.task(aspect, **{"plan": Label(LABEL), "present": present} | more)
+    return stage.task(aspect, **{"write_input": Label(LABEL), "present": present} | more)
 
 
 def run_with_outcomes(performance: Coroutine[Call, TimedOutcome | None, Any], *outcomes: Outcome) -> Any:

@@ -45,7 +45,7 @@ def pin_of(done: WriteResult) -> CommentPinEnd | None:
 def known(stage: ActionHarness, before: WritePerformed, **more: object) -> WriteTask:
     """The next task, which knows of the receipt ``before``."""
     return build_roll_up_task(
-        stage, **{"comment": before.comment, "plan": CommentPinWriteInput(True, pin_of(before))} | more
+        stage, **{"comment": before.comment, "write_input": CommentPinWriteInput(True, pin_of(before))} | more
     )
 
 
