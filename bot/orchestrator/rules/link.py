@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator
 from operator import attrgetter, itemgetter
 
 from bot.basics.record import replace
-from bot.basics.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
+from bot.basics.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation, RepoId
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.blockers import list_stated_blockers
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -58,56 +58,66 @@ def record_links(inbound: Inbound, situation: Situation) -> Decision:
         return EMPTY_DECISION
     # the webhook of a deleted comment may be the first that brings a new body
     facts = _record_comment_deletion(inbound, situation) if isinstance(inbound, CommentDeleted) else []
-    edited = isinstance(inbound, CommentWritten) and inbound.edited
     was_transferred = written_in.id != source.repository.id
     repository = situation.known.repositories.get(written_in.id)
     where = repository.snapshot if repository is not None else written_in
     for update in situation.heard:
         if not update.stands:
             continue
-        origin = update.incoming.origin
-        parsed = update.parsed
-        resolved_claims = [*_resolve_link_statements(update, inbound, where, situation.known)] if parsed.claims else []
-        evidence = tuple(_build_evidence(resolved_claims, update.incoming, situation.known))
-        missing = tuple(_list_missing_items(resolved_claims, origin.item, situation.known))
-        waits = parsed.unread or bool(parsed.dependency_mentions) or parsed.has_sequence
-        if isinstance(inbound, TextRereadDue) and inbound.for_entries:
-            evidence = tuple(_downgrade_to_mentions(evidence, origin, situation.known))
-        is_partly_read = bool(list_truncation_notices(update, where, situation))
-        has_statement = origin in situation.known.statements or update.incoming.displaced
-        if evidence or is_partly_read or missing or waits or has_statement or (edited and origin.comment):
-            right = situation.get_permission(update.incoming.by.id, source.repository.id)
-            if was_transferred:
-                right_before_transfer = situation.get_permission(update.incoming.by.id, written_in.id)
-                right = max(right, right_before_transfer, key=attrgetter("value"))
-            old_statement = situation.known.statements.get(origin)
-            if isinstance(inbound, TextRereadDue) and old_statement is not None:
-                # its links count with the author's earlier right, if that was higher
-                right = max(right, old_statement.provenance.right, key=attrgetter("value"))
-                old_evidence = _drop_misattributed_links(old_statement.evidence, update, situation.known)
-                old_evidence = _drop_bare_numbers(inbound, old_evidence, evidence)
-                evidence = _merge_reread_evidence(old_evidence, evidence, origin, situation.known)
-            provenance = Provenance(update.incoming.by.id, update.incoming.by.login, right)
-            blockers = list_stated_blockers(update, evidence, where, situation.known)
-            incoming = update.incoming
-            stated = LinkEvidenceStated(
-                origin=origin,
-                text=incoming.text,
-                provenance=provenance,
-                at=incoming.at,
-                evidence=evidence,
-                partly=is_partly_read,
-                missing=missing,
-                waits=waits,
-                blockers=blockers,
-            )
-            stated = keep_dependencies_on_bot_edit(stated, inbound, situation)
+        item = update.incoming.origin.item
+        is_description = not update.incoming.origin.comment
+        if stated := _build_statement(update, inbound, where, (source.repository.id, written_in.id), situation):
             facts.append(stated)
-            if was_transferred and not origin.comment:
-                facts += transfer_link_confirmations(origin.item, origin.item, stated, situation.known)
-        if not origin.comment:
+            if was_transferred and is_description:
+                facts += transfer_link_confirmations(item, item, stated, situation.known)
+        if is_description:
             facts += record_plan_entries(update, where, situation)
     return Decision(tuple(facts)) if facts else EMPTY_DECISION
+
+
+def _build_statement(
+    update: TextUpdate, inbound: Inbound, where: RepositorySnapshot, repos: Iterable[RepoId], situation: Situation
+) -> LinkEvidenceStated | None:
+    """Return what one text states about links, or None if there is nothing to record.
+
+    Its author has their highest right in ``repos``: where the item is, and where it was before a transfer.
+    """
+    origin = update.incoming.origin
+    parsed = update.parsed
+    resolved_claims = [*_resolve_link_statements(update, inbound, where, situation.known)] if parsed.claims else []
+    evidence = tuple(_build_evidence(resolved_claims, update.incoming, situation.known))
+    missing = tuple(_list_missing_items(resolved_claims, origin.item, situation.known))
+    waits = parsed.unread or bool(parsed.dependency_mentions) or parsed.has_sequence
+    if isinstance(inbound, TextRereadDue) and inbound.for_entries:
+        evidence = tuple(_downgrade_to_mentions(evidence, origin, situation.known))
+    is_partly_read = bool(list_truncation_notices(update, where, situation))
+    has_statement = origin in situation.known.statements or update.incoming.displaced
+    is_edited_comment = isinstance(inbound, CommentWritten) and inbound.edited and origin.comment
+    if not (evidence or is_partly_read or missing or waits or has_statement or is_edited_comment):
+        return None
+    right = max((situation.get_permission(update.incoming.by.id, repo) for repo in repos), key=attrgetter("value"))
+    old_statement = situation.known.statements.get(origin)
+    if isinstance(inbound, TextRereadDue) and old_statement is not None:
+        # its links count with the author's earlier right, if that was higher
+        right = max(right, old_statement.provenance.right, key=attrgetter("value"))
+        old_evidence = _drop_misattributed_links(old_statement.evidence, update, situation.known)
+        old_evidence = _drop_bare_numbers(inbound, old_evidence, evidence)
+        evidence = _merge_reread_evidence(old_evidence, evidence, origin, situation.known)
+    provenance = Provenance(update.incoming.by.id, update.incoming.by.login, right)
+    blockers = list_stated_blockers(update, evidence, where, situation.known)
+    incoming = update.incoming
+    stated = LinkEvidenceStated(
+        origin=origin,
+        text=incoming.text,
+        provenance=provenance,
+        at=incoming.at,
+        evidence=evidence,
+        partly=is_partly_read,
+        missing=missing,
+        waits=waits,
+        blockers=blockers,
+    )
+    return keep_dependencies_on_bot_edit(stated, inbound, situation)
 
 
 def _downgrade_to_mentions(new_evidence: Iterable[Evidence], origin: Origin, state: State) -> Iterator[Evidence]:

@@ -140,7 +140,7 @@ def _choose_pull(item: IssueId, state: State) -> IssueId | None:
 
 
 def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    """Record a request to repair a pull request."""
+    """Check who asks, and choose what the command means for its item: a repair, feedback or a script's rerun."""
     state = situation.known
     item = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
     if isinstance(item, MistakeNoted):
@@ -162,14 +162,21 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
         if takes_early_remarks(item, state) and not by_agent:
             return _handle_early_remark(command, item, speaker, situation)
         return CommandAnswer(RepairRefused(item))
-    origin = speaker.origin
-    is_persons = is_persons_pull(pull, state)
-    if is_persons:
-        is_edit = any(text.incoming.edited for text in situation.heard if text.incoming.origin == origin)
+    if is_persons_pull(pull, state):
+        is_edit = any(text.incoming.edited for text in situation.heard if text.incoming.origin == speaker.origin)
         if obstacle := find_request_obstacle(pull, right, situation, by_agent=by_agent, is_edit=is_edit):
             return _refuse_push(pull, obstacle, state)
         if speaker.was_answered:  # It may have had its one repair before a restore.
             return CommandAnswer(None)
+    return _record_request(command, item, pull, speaker, situation, by_agent=by_agent)
+
+
+def _record_request(
+    command: Repair, item: IssueId, pull: IssueId, speaker: Speaker, situation: Situation, *, by_agent: bool
+) -> CommandAnswer:
+    """Record a request to repair ``pull``, which the command has named as ``item``."""
+    state = situation.known
+    origin = speaker.origin
     is_read_in_thread = origin is not None and origin.item == item == pull
     wish = _find_wish(command, speaker, situation, is_read_in_thread=is_read_in_thread)
     repair = get_repair_state(pull, state)
@@ -187,7 +194,7 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
         thread=origin.item if origin else None,
         comment=origin.comment if origin else None,
         address_digest=digest_address(command.target, origin) if origin else "",
-        allows_push=is_persons,
+        allows_push=is_persons_pull(pull, state),
     )
     with_wishes = [
         earlier for earlier in repair.requests if earlier.wish and not earlier.key.startswith(REMARK_KEY_PREFIX)

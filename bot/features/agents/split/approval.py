@@ -31,6 +31,7 @@ from bot.features.agents.proposals.names import (
 from bot.features.agents.proposals.passages.whole_plan import get_plan_version, read_whole_plan
 from bot.features.agents.proposals.repositories import list_chosen_repositories
 from bot.features.agents.proposals.texts import SplitMistake, SplitRefused
+from bot.features.agents.proposals.verified import VerifiedProposal
 from bot.features.agents.split.dependencies.approval import check_ticked_dependencies
 from bot.features.agents.split.open_lines import find_filed_lines
 from bot.features.agents.split.plan_title import find_replaced_title
@@ -117,24 +118,8 @@ def approve_split(approved: DraftApproved, situation: Situation) -> tuple[Fact, 
     )
     if (proposal := next(matching, None)) is None:
         return MistakeNoted(MistakeKind.DRAFT_NOT_SHOWN, suggestion=draft_id)
-    mistakes = [*proposal.mistakes]
-    mistakes += (
-        SplitMistake(part.entry, "forbidden", repo=part.repo if part.is_in_batch else None)
-        for part in proposal.parts
-        if part.repo not in proposal.writable and not part.is_left_out
-    )
-    forbidden_dependencies = (
-        dependency for dependency in proposal.dependencies if dependency.link.source.repo not in proposal.writable
-    )
-    mistakes += (SplitMistake(dependency.key, "forbidden-dependency") for dependency in forbidden_dependencies)
-    for part in proposal.parts:
-        forbidden_items = (item for item in part.holds_up if item.repo not in proposal.writable)
-        mistakes += (SplitMistake(part.entry, "forbidden-waiting", item) for item in forbidden_items)
+    mistakes = [*proposal.mistakes, *_iter_forbidden_writes(proposal)]
     order = proposal.order
-    ordered_repos = order.repos if order else ()
-    mistakes += (
-        SplitMistake("", "forbidden-order", repo=repo) for repo in ordered_repos if repo not in proposal.writable
-    )
     if not (proposal.parts or proposal.dependencies or order or mistakes):
         mistakes.append(SplitMistake("", "nothing"))
     if by.by != OPERATOR and any(edit.invalidates_approval(by.by, approved.at) for edit in draft.edits):
@@ -176,6 +161,23 @@ def approve_split(approved: DraftApproved, situation: Situation) -> tuple[Fact, 
             OrderGiven(draft.item, approver, order.period, order.script, order.copy, order.repos, order.changes)
         )
     return tuple(facts)
+
+
+def _iter_forbidden_writes(proposal: SplitRead) -> Iterator[SplitMistake]:
+    """Yield a mistake for each write of ``proposal`` in a repository where its approver may not write."""
+    for part in proposal.parts:
+        if part.repo not in proposal.writable and not part.is_left_out:
+            yield SplitMistake(part.entry, "forbidden", repo=part.repo if part.is_in_batch else None)
+    for dependency in proposal.dependencies:
+        if dependency.link.source.repo not in proposal.writable:
+            yield SplitMistake(dependency.key, "forbidden-dependency")
+    for part in proposal.parts:
+        for item in part.holds_up:
+            if item.repo not in proposal.writable:
+                yield SplitMistake(part.entry, "forbidden-waiting", item)
+    for repo in proposal.order.repos if proposal.order else ():
+        if repo not in proposal.writable:
+            yield SplitMistake("", "forbidden-order", repo=repo)
 
 
 async def _read_approved_splits(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
@@ -314,12 +316,23 @@ def _parse_and_verify_parts(
     )
     if whole.lacks_file and any(issue.passages for issue in parsed.issues):
         return (), (SplitMistake("", "file-missing"),)
-    parts_in_sequence: list[SplitPart] = []
+    parts = _build_parts(verified, parsed, starts, plan, audience)
+    if len(parts) > MAX_FILED_ISSUES:
+        return (), (SplitMistake("", ProposalFlaw.TOO_MANY.value),)
+    return parts, (*mistakes, *_list_duplicate_mistakes(parts, plan, audience))
+
+
+def _build_parts(
+    verified: VerifiedProposal, parsed: comment.Read, starts: Mapping[str, int], plan: IssueId, audience: Audience
+) -> tuple[SplitPart, ...]:
+    """Build a part for each repository of each verified issue. ``starts`` has the offset of each line of the plan."""
+    issues_by_key = {issue.key: issue for issue in parsed.issues}
+    parts: list[SplitPart] = []
     for checked in verified.issues:
         shown_issue = issues_by_key[checked.issue.key]
         line_starts = {starts[number] for number in shown_issue.lines if number in starts}
         is_batch = bool(checked.further_repos or shown_issue.profile)
-        parts_in_sequence += (
+        parts += (
             SplitPart(
                 key=f"{checked.issue.key}.{position}" if is_batch else checked.issue.key,
                 repo=repo,
@@ -330,15 +343,12 @@ def _parse_and_verify_parts(
                 passages=checked.issue.passages,
                 script=shown_issue.profile,
                 copy=read_copy_task(shown_issue, audience),
-                hides_plan=not may_readers_know(state, plan.repo, repo),
-                is_left_out=is_batch and find_reason_to_leave_out(repo, state) is not None,
+                hides_plan=not may_readers_know(audience.state, plan.repo, repo),
+                is_left_out=is_batch and find_reason_to_leave_out(repo, audience.state) is not None,
             )
             for position, repo in enumerate(checked.repos, start=1)
         )
-    parts = tuple(parts_in_sequence)
-    if len(parts) > MAX_FILED_ISSUES:
-        return (), (SplitMistake("", ProposalFlaw.TOO_MANY.value),)
-    return parts, (*mistakes, *_list_duplicate_mistakes(parts, plan, audience))
+    return tuple(parts)
 
 
 def _list_duplicate_mistakes(parts: tuple[SplitPart, ...], plan: IssueId, audience: Audience) -> Iterator[SplitMistake]:

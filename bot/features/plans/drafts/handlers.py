@@ -6,6 +6,7 @@ A draft depends on its text and on the items that it cites. When these change, i
 from collections.abc import Iterator, Sequence
 from hashlib import sha256
 
+from bot.basics.record import replace
 from bot.basics.vocabulary import FOREVER, OPERATOR, DraftId, Instant, IssueId, Permission
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.command import CommandText
@@ -154,23 +155,9 @@ def handle_docs(
     # One that waits for somebody to allow it may wait for ever, so it is replaced.
     if unwritten_ids and not find_request_wait(item, situation.known):
         return CommandAnswer(MistakeNoted(MistakeKind.DRAFT_UNDERWAY, command="docs"))
-    open_ids = [open_id for open_id in open_ids if open_id not in unwritten_ids]
     new_id = make_draft_id(situation.cause, item)
     if new_id in OPEN_DRAFTS.of(situation.known):  # the same text asked for another purpose
         new_id = make_draft_id(f"{situation.cause}/{command.purpose}", item)
-    replaced_ids = [
-        old_id for open_id in open_ids for old_id in (*OPEN_DRAFTS.of(situation.known)[open_id].replaces, open_id)
-    ]
-    if command.purpose is DraftPurpose.BIBLIOGRAPHY:
-        open_ids = []  # Open bibliographies stay until the new one is known to differ.
-    agent = command.agent
-    if wish and open_ids:
-        agent = agent or OPEN_DRAFTS.of(situation.known)[open_ids[-1]].agent
-        repositories = repositories or OPEN_DRAFTS.of(situation.known)[open_ids[-1]].repositories
-    revised_id = None
-    if wish and open_ids and not is_draft_stale(open_ids[-1], situation):
-        revised_id = open_ids.pop()
-    ended: list[Fact] = [DraftEnded(open_id, DraftEndReason.REPLACED, by) for open_id in (*open_ids, *unwritten_ids)]
     request = DraftAsked(
         draft=new_id,
         item=item,
@@ -181,20 +168,42 @@ def handle_docs(
         since=find_start_of_day(command.since, speaker.at) if command.since else Instant(0),
         domain=domain,
         wish=wish,
-        revises=revised_id,
-        agent=agent,
+        agent=command.agent,
         repositories=repositories,
         is_plan=is_plan,
         script=script,
         copy=copy,
         looks_first=looks_first,
         every=every,
-        replaces=tuple(replaced_ids[-MAX_REPLACED_DRAFTS:]),
     )
+    written_ids = [open_id for open_id in open_ids if open_id not in unwritten_ids]
+    facts_of_request = _replace_open_drafts(request, written_ids, unwritten_ids, situation)
     is_same_thread = speaker.origin is not None and speaker.origin.item == item
     message = None if is_same_thread else DraftingConfirmed(item, new_id, command.auto)
     permissions = (JudgingAllowed(item, by),) if command.auto else ()
-    return CommandAnswer(message, (*ended, request, *permissions))
+    return CommandAnswer(message, (*facts_of_request, *permissions))
+
+
+def _replace_open_drafts(
+    request: DraftAsked, written_ids: Sequence[DraftId], unwritten_ids: Sequence[DraftId], situation: Situation
+) -> tuple[Fact, ...]:
+    """Return the facts that end the item's open drafts, and then ``request``. With feedback, it revises the newest."""
+    drafts = OPEN_DRAFTS.of(situation.known)
+    replaced_ids = [old_id for open_id in written_ids for old_id in (*drafts[open_id].replaces, open_id)]
+    request = replace(request, replaces=tuple(replaced_ids[-MAX_REPLACED_DRAFTS:]))
+    # Open bibliographies stay until the new one is known to differ.
+    ending_ids = [] if request.purpose is DraftPurpose.BIBLIOGRAPHY else [*written_ids]
+    if request.wish and ending_ids:
+        newest = drafts[ending_ids[-1]]
+        request = replace(
+            request, agent=request.agent or newest.agent, repositories=request.repositories or newest.repositories
+        )
+        if not is_draft_stale(ending_ids[-1], situation):
+            request = replace(request, revises=ending_ids.pop())
+    ended = (
+        DraftEnded(open_id, DraftEndReason.REPLACED, request.provenance) for open_id in (*ending_ids, *unwritten_ids)
+    )
+    return (*ended, request)
 
 
 def _can_update_approved_section(item: IssueId, state: State) -> bool:

@@ -72,11 +72,6 @@ def render_roll_up(
     if data.is_empty:
         return proposal
     texts = TEXTS[audience.language]
-    ticked = audience.get_entry_texts(item, [task for task in data.progress.counted_tasks if task.ticked])
-    ticked_uncounted = audience.get_entry_texts(item, data.progress.ticked_uncounted_tasks)
-    done = data.count.done
-    dropped = data.count.dropped
-    pulls = data.count.uncounted_pulls
     changed_at = last_write.at if last_write else audience.now or audience.state.recorded_at
     heading = _render_heading(data, audience, changed_at)
     goals = _render_open_goals(data, audience, texts)
@@ -100,6 +95,47 @@ def render_roll_up(
         texts.settle_gaps() if data.has_open_gap else "",
         goals,
         render_suggestions(item, audience),
+        *_render_collapsed_lists(data, audience, texts),
+        _render_mentions(data, audience, texts),
+        *(
+            texts.crowded(relation=relation.value, most=MAX_RELATIONS_PER_ISSUE[relation], count=count)
+            for relation, count in data.crowded.items()
+        ),
+        _render_dependency_graph(data, audience, texts),
+        f"---\n\n{proposal}" if proposal else f"<sub>{texts.foot(indirect=data.indirect)}</sub>",
+    )
+    openings = [f"{opening}\n\n---" for render in ROLL_UP_OPENINGS.rows if (opening := render(item, audience))]
+    is_too_long = openings and sum(map(len, (*openings, *parts))) > MAX_LENGTH
+    text = "\n\n".join(filter(None, (*openings, *((parts[0], parts[-1]) if is_too_long else parts))))
+    if last_write is None:
+        return text
+    earlier_heading = _render_heading(data, audience, changed_at, as_earlier=True)
+    return _keep_earlier_wording(text, last_write, (bar_note, goals), heading, earlier_heading)
+
+
+def _keep_earlier_wording(
+    text: str, last_write: WrittenAspect, added_paragraphs: Iterable[str], heading: str, earlier_heading: str
+) -> str:
+    """Return ``text`` as an earlier version worded it, if that is what was last written."""
+    # A comment keeps its earlier wording until it has news, or else an upgrade would edit every roll-up at once.
+    # This step, ``as_earlier`` and the macros ``earlier_states`` can be deleted once ecos no longer upgrades from
+    # the data folder of 0.5. Each roll-up that has had no news since then is edited once at that time.
+    # Up to 0.6, a roll-up counted its goals without listing them, and did not explain its bar.
+    shorter = text
+    for paragraph in filter(None, added_paragraphs):
+        shorter = shorter.replace(f"\n\n{paragraph}", "", 1)
+    earlier_texts = (shorter, shorter.replace(heading, earlier_heading, 1))
+    return next((earlier for earlier in earlier_texts if hash_text(earlier) == last_write.text), text)
+
+
+def _render_collapsed_lists(data: RollupData, audience: Audience, texts: TemplateMacros) -> tuple[str, ...]:
+    """Render the lists that need no attention: what is done, not counted, dropped or only related."""
+    ticked = audience.get_entry_texts(data.item, [task for task in data.progress.counted_tasks if task.ticked])
+    ticked_uncounted = audience.get_entry_texts(data.item, data.progress.ticked_uncounted_tasks)
+    done = data.count.done
+    dropped = data.count.dropped
+    pulls = data.count.uncounted_pulls
+    return (
         _render_collapsed_section(
             texts.done(count=done),
             chain(_render_done_rows(data, audience, texts), _render_task_rows(ticked, texts)),
@@ -128,28 +164,7 @@ def render_roll_up(
             len(data.related),
             texts,
         ),
-        _render_mentions(data, audience, texts),
-        *(
-            texts.crowded(relation=relation.value, most=MAX_RELATIONS_PER_ISSUE[relation], count=count)
-            for relation, count in data.crowded.items()
-        ),
-        _render_dependency_graph(data, audience, texts),
-        f"---\n\n{proposal}" if proposal else f"<sub>{texts.foot(indirect=data.indirect)}</sub>",
     )
-    openings = [f"{opening}\n\n---" for render in ROLL_UP_OPENINGS.rows if (opening := render(item, audience))]
-    is_too_long = openings and sum(map(len, (*openings, *parts))) > MAX_LENGTH
-    text = "\n\n".join(filter(None, (*openings, *((parts[0], parts[-1]) if is_too_long else parts))))
-    if last_write is None:
-        return text
-    # A comment keeps its earlier wording until it has news, or else an upgrade would edit every roll-up at once.
-    # This step, ``as_earlier`` and the macros ``earlier_states`` can be deleted once ecos no longer upgrades from
-    # the data folder of 0.5. Each roll-up that has had no news since then is edited once at that time.
-    # Up to 0.6, a roll-up counted its goals without listing them, and did not explain its bar.
-    without_note = text.replace(f"\n\n{bar_note}", "", 1) if bar_note else text
-    without_goals = without_note.replace(f"\n\n{goals}", "", 1) if goals else without_note
-    earlier_heading = _render_heading(data, audience, changed_at, as_earlier=True)
-    earlier_texts = (without_goals, without_goals.replace(heading, earlier_heading, 1))
-    return next((earlier for earlier in earlier_texts if hash_text(earlier) == last_write.text), text)
 
 
 def _render_heading(data: RollupData, audience: Audience, changed_at: Instant, *, as_earlier: bool = False) -> str:

@@ -111,19 +111,19 @@ def build_brief(
     if subjects is None and not any(passage.entry or linked or found for passage in passages):
         return None
     has_whole_text = purpose in PURPOSES_WITH_SENTENCES
-    planned = passages[: MAX_PASSAGES if has_whole_text else MAX_PLAN_FACTS]
+    plan_passages = passages[: MAX_PASSAGES if has_whole_text else MAX_PLAN_FACTS]
     share_chars = min(MAX_WORK_BODY_CHARS, WORK_TEXT_CHARS // max(1, len(compared.items)))
     body_chars = share_chars if has_whole_text else MAX_FACT_TEXT_LENGTH
     bodies = {work: to_plain_line(_get_body(work, audience), body_chars) for work in compared.items}
     bodies |= {work: read_opening_words(_get_body(work, audience)) for work in added}
     peoples_texts = (
         *(audience.get_title_text(titled) or "" for titled in (item, *bodies)),
-        *(passage.text or passage.words for passage in planned),
+        *(passage.text or passage.words for passage in plan_passages),
         *bodies.values(),
     )
     fact_ids = dict(zip(bodies, _generate_work_ids(peoples_texts), strict=False))
     reader = _PlanFactReader(item, purpose, fact_ids, audience)
-    theory = tuple(reader.build_fact(number, passage) for number, passage in enumerate(planned, start=1))
+    theory = tuple(reader.build_fact(number, passage) for number, passage in enumerate(plan_passages, start=1))
     unlinked_ids = _find_unlinked_ids(item, theory, fact_ids, audience) if is_comparison else set()
     work_facts = (
         replace(
@@ -135,25 +135,12 @@ def build_brief(
         )
         for work, fact_id in fact_ids.items()
     )
-    candidate_ids = {work: fact_ids[work] for work in candidates if fact_ids.get(work) in unlinked_ids}
-    search = (
-        None
-        if found is None
-        else WorkSearch(
-            item_count=found.item_count,
-            repository_count=found.repository_count,
-            refused_count=found.refused_count,
-            lacks_search_words=found.lacks_search_words,
-            candidates=tuple(candidate_ids.values()),
-            suggested=tuple(fact_id for work, fact_id in candidate_ids.items() if work in found.suggested),
-            mentioned=tuple(fact_id for work, fact_id in candidate_ids.items() if work in found.mentioned),
-            added=tuple(fact_ids[work] for work in added if fact_ids[work] in unlinked_ids),
-        )
-    )
+    unlinked = {work: fact_id for work, fact_id in fact_ids.items() if fact_id in unlinked_ids}
+    search = None if found is None else _summarize_search(found, candidates, added, unlinked)
     title = to_plain_line(audience.get_title_text(item) or "", MAX_FACT_TEXT_LENGTH)
     follows_plan_language = has_whole_text and not is_language_set(state, repository)
     other_languages = {language.name.title(): language for language in Language if language != audience.language}
-    plan_language = detect_plan_language(title, planned) if follows_plan_language else None
+    plan_language = detect_plan_language(title, plan_passages) if follows_plan_language else None
     return Brief(
         purpose=purpose,
         target=item,
@@ -163,10 +150,27 @@ def build_brief(
         language=audience.language,
         theory=theory,
         work=tuple(work_facts),
-        omitted=len(passages) - len(planned) + compared.omitted_count,
+        omitted=len(passages) - len(plan_passages) + compared.omitted_count,
         search=search,
         follows_plan_language=follows_plan_language,
         plan_language=other_languages.get(plan_language or ""),
+    )
+
+
+def _summarize_search(
+    found: UnlinkedWork, candidates: Sequence[IssueId], added: Sequence[IssueId], unlinked_ids: Mapping[IssueId, FactId]
+) -> WorkSearch:
+    """Summarize the search for a brief. Of its visible ``candidates``, the ``added`` ones were not compared before."""
+    candidate_ids = {work: unlinked_ids[work] for work in candidates if work in unlinked_ids}
+    return WorkSearch(
+        item_count=found.item_count,
+        repository_count=found.repository_count,
+        refused_count=found.refused_count,
+        lacks_search_words=found.lacks_search_words,
+        candidates=tuple(candidate_ids.values()),
+        suggested=tuple(fact_id for work, fact_id in candidate_ids.items() if work in found.suggested),
+        mentioned=tuple(fact_id for work, fact_id in candidate_ids.items() if work in found.mentioned),
+        added=tuple(unlinked_ids[work] for work in added if work in unlinked_ids),
     )
 
 

@@ -93,6 +93,32 @@ async def fetch_prediction(
     """
     merge = _imagine_request(item, listing.build_requested_pulls(audience.state), audience, waivers)
     merge = replace(merge, request=replace(merge.request, by=requester or DASHBOARD_OPERATOR))
+    methods = await _read_from_github(merge, listing, audience, reads, is_thorough=is_thorough, is_shown=is_shown)
+    unsure = [pull for pull in listing.pulls if merge.pulls[pull].shown.mergeable is None]
+    halts = _list_halted_pulls(merge, audience.state, unsure)
+    unawaited = {pull: find_unawaited_checks(merge.pulls[pull], merge) for pull in listing.pulls}
+    other_methods = {pull: _find_substitute(merge.pulls[pull], options) for pull, options in methods.items()}
+    return MergePrediction(
+        tuple(listing.pulls),
+        listing.left_out,
+        halts,
+        asked_github=True,
+        reaches=tuple(listing.reaches.items()),
+        unawaited=tuple((pull, checks) for pull, checks in unawaited.items() if checks),
+        other_methods=tuple((pull, other) for pull in listing.pulls if (other := other_methods.get(pull))),
+    )
+
+
+async def _read_from_github(
+    merge: MergeFacts,
+    listing: MergeListing,
+    audience: Audience,
+    reads: SharedReads,
+    *,
+    is_thorough: bool,
+    is_shown: bool,
+) -> dict[IssueId, MethodOptions]:
+    """Fill in the facts of ``merge``, and return the methods of the pull requests that may need another one."""
     reader = FactReader(merge, audience, reads)
     conflicting = {pull for pull, facts in merge.pulls.items() if facts.shown.mergeable is False}
     methods: dict[IssueId, MethodOptions] = {}
@@ -130,19 +156,7 @@ async def fetch_prediction(
         facts = merge.pulls[pull]
         if facts.shown.mergeable is None and pull in conflicting:  # GitHub is looking for conflicts anew.
             merge.pulls[pull] = replace(facts, shown=replace(facts.shown, mergeable=False))
-    unsure = [pull for pull in listing.pulls if merge.pulls[pull].shown.mergeable is None]
-    halts = _list_halted_pulls(merge, audience.state, unsure)
-    unawaited = {pull: find_unawaited_checks(merge.pulls[pull], merge) for pull in listing.pulls}
-    other_methods = {pull: _find_substitute(merge.pulls[pull], options) for pull, options in methods.items()}
-    return MergePrediction(
-        tuple(listing.pulls),
-        listing.left_out,
-        halts,
-        asked_github=True,
-        reaches=tuple(listing.reaches.items()),
-        unawaited=tuple((pull, checks) for pull, checks in unawaited.items() if checks),
-        other_methods=tuple((pull, other) for pull in listing.pulls if (other := other_methods.get(pull))),
-    )
+    return methods
 
 
 def _may_need_substitute(repo: RepoId, state: State) -> bool:
