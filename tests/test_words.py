@@ -1,4 +1,4 @@
-"""Five words of ``docs/concepts.md`` name classes, functions and modules only in the places that own them."""
+"""The words with one meaning in code name classes, functions and modules only in the places that own them."""
 
 import re
 from collections.abc import Iterator
@@ -61,6 +61,19 @@ PLACES: dict[str, tuple[str, ...]] = {
         "runner/prompts/task.py",
         "runner_api/pull_rows.py",
     ),
+    "delivery": (
+        "cli/checkup/deliveries.py",
+        "cli/lab/sandbox.py",
+        "cluster/untrusted/",
+        "dashboard/pages/deliveries.py",
+        "github/reconcile.py",
+        "lab/",
+        "orchestrator/sync/",
+        "record/payload.py",
+        "replica/assembly.py",
+        "state/deliveries.py",
+        "webhooks/",
+    ),
 }
 """The files and folders of ``bot/`` in which each word has the meaning of the glossary.
 
@@ -74,15 +87,36 @@ OTHER_WORDS = {
     "look": "poll, read, visit or inspect",
     "hold": "halt, stop, pause, keep or has",
     "finding": "ruling, diagnosis, obstacle, problem, observation or result",
+    "delivery": "pushed commit or message",
 }
 
+OTHER_MEANINGS = {
+    "pin": ("features/agents/claims/", "features/pulls/merging/findings/", "github/", "orchestrator/rules/"),
+    "plan": ("cli/new_app/", "cluster/", "consensus/", "github/writes/", "runner/agents/", "toolchains/"),
+    "turn": ("cluster/", "consensus/", "features/agents/claims/", "runner/attempt/", "runner_api/", "state/"),
+    "job": (
+        "crews/",
+        "dashboard/threads.py",
+        "orchestrator/sync/",
+        "runner/agents/",
+        "runner/attempt/",
+        "runner_api/runs.py",
+    ),
+}
+"""For the words that are too common for a list of their places: where each could only have another meaning.
+
+A pin is a library's version, a plan the user's, a turn who moves next, and a job a runner's work besides attempts.
+"""
+
 DEFINITION = re.compile(r"\b(?:class|def) (\w+)[(:]")
+LETTERS = re.compile("|".join([*PLACES, *OTHER_MEANINGS, "deliveries"]), re.IGNORECASE)
 WORD = re.compile(r"[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
 
 
 def list_words(name: str) -> list[str]:
     """List the words of ``name``, in the singular. The verb "look up" is one word."""
-    return [word.lower().removesuffix("s") for word in WORD.findall(name.replace("look_up", "lookup"))]
+    name = name.replace("look_up", "lookup").replace("eliveries", "elivery")
+    return [word.lower().removesuffix("s") for word in WORD.findall(name)]
 
 
 @cache
@@ -93,7 +127,7 @@ def list_names() -> list[tuple[str, str]]:
         path = file.relative_to(ROOT / "bot").as_posix()
         module = file.parent.name if file.stem == "__init__" else file.stem
         defined = (module, *DEFINITION.findall(file.read_text("utf-8")))
-        names += [(path, name) for name in defined if any(word in name.lower() for word in PLACES)]
+        names += [(path, name) for name in defined if LETTERS.search(name)]
     return names
 
 
@@ -113,3 +147,21 @@ def test_each_place_of_a_word_still_uses_it(word: str) -> None:
     paths = {path for path, _ in iter_uses(word)}
 
     assert [place for place in PLACES[word] if not any(path.startswith(place) for path in paths)] == []
+
+
+@pytest.mark.parametrize("word", OTHER_MEANINGS)
+def test_common_word_names_nothing_where_it_would_have_another_meaning(word: str) -> None:
+    assert [f"{path}: {name}" for path, name in iter_uses(word) if path.startswith(OTHER_MEANINGS[word])] == []
+
+
+def test_only_a_library_or_a_comment_is_pinned() -> None:
+    names = [name for _, name in iter_uses("pinned")]
+
+    assert names
+    assert [name for name in names if {"pull", "request", "head", "commit"} & set(list_words(name))] == []
+
+
+def test_no_function_has_plan_as_its_verb() -> None:
+    functions = (f"{path}: {name}" for path, name in list_names() if f"/{name}" not in f"/{path}")
+
+    assert [function for function in functions if ": plan_" in function] == []

@@ -65,7 +65,7 @@ class GitHub:
         at = max(self._timeline.now, (due - BEGIN) * _MILLI)
         if self._due is None or at < self._due:
             self._due = at
-            self._timeline.at(at, self._turn)
+            self._timeline.at(at, self._send_due_webhooks)
 
     def delivered(self, webhook: Webhook, status: int) -> bool:
         """Record the status of a webhook; 0 if there was no answer. Returns whether GitHub still waited for it."""
@@ -82,7 +82,7 @@ class GitHub:
         self._timeline.after(self._takes(), answered, outcome)
         self.stir()
 
-    def _turn(self) -> None:
+    def _send_due_webhooks(self) -> None:
         self._due = None
         for webhook in self.world.due_webhooks(self.now):
             self._awaited.add((webhook.guid, webhook.attempt))
