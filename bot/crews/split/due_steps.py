@@ -10,6 +10,8 @@ from dataclasses import asdict, dataclass
 from enum import StrEnum
 from typing import Any
 
+from msgspec import Struct, structs
+
 from bot.crews.port import Step
 from bot.crews.proposal import WISH_FIELDS, Proposal
 from bot.crews.serialization import MalformedJson, parse_dataclass
@@ -90,5 +92,6 @@ def dump_prompt_json(value: object, indent: int | None = None) -> str:
 
 
 def _to_json_object(record: Any) -> dict[str, object]:
+    values = structs.asdict(record) if isinstance(record, Struct) else asdict(record)
     # A planner that is not asked for the keys of a wish would fill them in if it saw them.
-    return {name: value for name, value in asdict(record).items() if value or name not in WISH_FIELDS}
+    return {name: value for name, value in values.items() if value or name not in WISH_FIELDS}
