@@ -23,7 +23,7 @@ from bot.record.draft import DraftPurpose
 from bot.record.fact import Fact, TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound, TerminalCommandSubmitted
 from bot.record.message import Message
-from bot.state.fold.facts import apply_fact
+from bot.state.fold.facts import fold
 from bot.state.maintained_aspects import get_maintained_aspects
 from tests.features.extra_feature import register_extra_feature
 from tests.orchestrator.decider import Decider
@@ -43,9 +43,7 @@ def test_each_command_has_exactly_one_spec_and_one_handler() -> None:
     assert rows == meanings == Counter(COMMANDS)
 
 
-@pytest.mark.parametrize(
-    ("base", "method", "dispatcher"), [(Fact, "fold", apply_fact), (Message, "render", render_message)]
-)
+@pytest.mark.parametrize(("base", "method", "dispatcher"), [(Fact, "fold", fold), (Message, "render", render_message)])
 def test_each_fact_and_message_has_either_its_method_or_a_registered_function(base, method, dispatcher):
     records = set(list_record_subclasses(base))
     without_method = {record for record in records if getattr(record, method) is getattr(base, method)}
@@ -60,7 +58,7 @@ def test_each_fact_outcome_and_inbound_of_a_feature_describes_itself(base):
 
 def test_every_kind_is_declared_where_a_starting_program_finds_it():
     found = {module for package in DECLARING_PACKAGES for module in find_declaring_modules(package)}
-    dispatched = [*apply_fact.registry.items(), *render_message.registry.items()]
+    dispatched = [*fold.registry.items(), *render_message.registry.items()]
 
     assert found == set(find_declaring_modules(""))
     assert found >= {record.__module__ for record in RECORD_TYPES}

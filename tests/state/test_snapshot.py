@@ -57,7 +57,7 @@ def test_changing_fold_logic_changes_golden_state_hash(monkeypatch: pytest.Monke
 def test_golden_log_covers_foldable_payload_types_and_all_core_fact_types() -> None:
     written = [codec.decode(committed.entry) for committed in golden_log()]
     found = {type(fact) for payload in written for fact in getattr(payload, "facts", ())}
-    core = {fact for fact, fold in facts.apply_fact.registry.items() if fold.__module__ == facts.__name__} - {object}
+    core = {fact for fact, fold in facts.fold.registry.items() if fold.__module__ == facts.__name__} - {object}
     outside = {ReplicaGroupChanged, ApiTokenAddedOrRevoked, InboxMarkedRead}
 
     assert {type(payload) for payload in written} == {*Payload.__args__} - outside

@@ -3,6 +3,7 @@
 from functools import singledispatch
 
 from bot.basics.record import replace
+from bot.basics.registry import cache_until_registries_change
 from bot.basics.vocabulary import Index, Instant, IssueId, ItemState
 from bot.record.fact import (
     CommandSetOrUndidSomething,
@@ -44,16 +45,26 @@ MAX_FORMER_LOGINS = 8
 
 
 @singledispatch
-def apply_fact(fact: Fact, branch: State, index: Index, now: Instant) -> None:
-    """Apply ``fact`` to ``branch``, by its method ``fold``. ``index`` and ``now`` are the log index and the time of
-    the decision that found it.
+def fold(fact: Fact, branch: State, index: Index, now: Instant) -> None:
+    """Call the method ``fold`` of ``fact``.
 
     A fact that cannot import what it changes, such as one of ``bot.record``, registers a function here instead.
     """
     fact.fold(branch, index, now)
 
 
-@apply_fact.register
+# Dispatching each fact anew would slow a replay by about 5%.
+_find_fold = cache_until_registries_change(fold.dispatch)
+
+
+def apply_fact(fact: Fact, branch: State, index: Index, now: Instant) -> None:
+    """Apply ``fact`` to ``branch``. ``index`` and ``now`` are the log index and the time of the decision that
+    found it.
+    """
+    _find_fold(type(fact))(fact, branch, index, now)
+
+
+@fold.register
 def _store_installation(fact: InstallationObserved, branch: State, index: Index, now: Instant) -> None:
     """Store the account of an installation. If its suspension has ended, import what changed during it."""
     previous = branch.installations.get(fact.installation)
@@ -75,7 +86,7 @@ def _store_installation(fact: InstallationObserved, branch: State, index: Index,
     graph.bump_version(branch, keys.REPOSITORIES, index)
 
 
-@apply_fact.register
+@fold.register
 def _store_item(fact: ItemObserved, branch: State, index: Index, now: Instant) -> None:
     """Store the newest snapshot of an item, and record when its state, title or body changed."""
     item = fact.item
@@ -96,14 +107,14 @@ def _store_item(fact: ItemObserved, branch: State, index: Index, now: Instant) -
     graph.bump_item_version(branch, item.id, index)
 
 
-@apply_fact.register
+@fold.register
 def _store_head_commit(fact: PullHeadObserved, branch: State, index: Index, now: Instant) -> None:
     branch.head_commits = branch.head_commits.set(fact.item, fact.commit)
     branch.head_reported_at = branch.head_reported_at.set(fact.item, fact.at)
     graph.bump_item_version(branch, fact.item, index)
 
 
-@apply_fact.register
+@fold.register
 def _remove_item(fact: ItemRemoved, branch: State, index: Index, now: Instant) -> None:
     """Remove a deleted or transferred item. For a transfer, first move its data to the new item, as the fact says."""
     if fact.moved_to is not None and fact.followed:
@@ -116,7 +127,7 @@ def _remove_item(fact: ItemRemoved, branch: State, index: Index, now: Instant) -
     graph.remove_item(branch, fact.item, index)
 
 
-@apply_fact.register
+@fold.register
 def _store_repository(fact: RepositoryObserved, branch: State, index: Index, now: Instant) -> None:
     """Store the newest snapshot and name of a repository, and start or end its import if its installation changed."""
     repository = fact.repository
@@ -141,7 +152,7 @@ def _store_repository(fact: RepositoryObserved, branch: State, index: Index, now
     graph.bump_version(branch, keys.REPOSITORIES, index)
 
 
-@apply_fact.register
+@fold.register
 def _remove_repository(fact: RepositoryRemoved, branch: State, index: Index, now: Instant) -> None:
     """Remove a repository and its items. If it may return, retain its names and the effects of commands on
     its links.
@@ -158,7 +169,7 @@ def _remove_repository(fact: RepositoryRemoved, branch: State, index: Index, now
     graph.remove_repository(branch, repo, index)
 
 
-@apply_fact.register
+@fold.register
 def _finish_import(fact: RepositoryImportCompleted, branch: State, index: Index, now: Instant) -> None:
     """End the import of a repository, unless another import has begun there since."""
     if branch.imports.get(fact.repo) == fact.since:
@@ -169,7 +180,7 @@ def _finish_import(fact: RepositoryImportCompleted, branch: State, index: Index,
             imports.SCANS.discard(branch, fact.repo)
 
 
-@apply_fact.register
+@fold.register
 def _remove_installation(fact: InstallationRemoved, branch: State, index: Index, now: Instant) -> None:
     """Remove an installation. Its repositories stay in the state, marked as having left the App."""
     installation = fact.installation
@@ -187,7 +198,7 @@ def _remove_installation(fact: InstallationRemoved, branch: State, index: Index,
     graph.bump_version(branch, keys.REPOSITORIES, index)
 
 
-@apply_fact.register
+@fold.register
 def _store_statement(fact: LinkEvidenceStated, branch: State, index: Index, now: Instant) -> None:
     """Store what one text says about links, replacing what it said before."""
     statement = Statement(
@@ -203,13 +214,13 @@ def _store_statement(fact: LinkEvidenceStated, branch: State, index: Index, now:
     graph.replace_statement(branch, fact.origin, statement, index)
 
 
-@apply_fact.register
+@fold.register
 def _declare_link(fact: LinkAddedByCommand, branch: State, index: Index, now: Instant) -> None:
     declaration = Declaration(fact.provenance, fact.origin, fact.at, fact.draft)
     graph.declare_link(branch, fact.link, declaration, index)
 
 
-@apply_fact.register
+@fold.register
 def _decline_link(fact: LinkDeclinedByCommand, branch: State, index: Index, now: Instant) -> None:
     """Record that a command removed a link. The log says who did it, and the state only needs to know that
     somebody did.
@@ -221,12 +232,12 @@ def _decline_link(fact: LinkDeclinedByCommand, branch: State, index: Index, now:
     record_unlinking(branch, fact.link, index)
 
 
-@apply_fact.register
+@fold.register
 def _vouch_for_link(fact: LinkMentionConfirmed, branch: State, index: Index, now: Instant) -> None:
     graph.vouch_for_link(branch, fact.link, Vouch(fact.provenance, fact.texts), index)
 
 
-@apply_fact.register
+@fold.register
 def _record_handled_commands(fact: CommandsHandled, branch: State, index: Index, now: Instant) -> None:
     """Store which commands of a comment are mistakes, and bump the item's version, to which later log entries refer."""
     item = fact.origin.item
@@ -258,40 +269,40 @@ def _make_replies_permanent(branch: State, item: IssueId, forgotten: tuple[Mista
         branch.posted_replies = branch.posted_replies.set(item, tuple(replies))
 
 
-@apply_fact.register
+@fold.register
 def _fold_repository_access_changed(fact: RepositoryAccessChanged, branch: State, index: Index, now: Instant) -> None:
     reachability.apply_reach_change(branch, fact, index, now)
 
 
-@apply_fact.register
+@fold.register
 def _fold_item_body_text_seen(fact: ItemBodyTextSeen, branch: State, index: Index, now: Instant) -> None:
     graph.record_body_edit(branch, fact, index)
 
 
-@apply_fact.register
+@fold.register
 def _fold_plan_entries_parsed(fact: PlanEntriesParsed, branch: State, index: Index, now: Instant) -> None:
     plans.store_plan_entries(branch, fact, index)
 
 
-@apply_fact.register
+@fold.register
 def _fold_retained_link_data_restored(
     fact: RetainedLinkDataRestored, branch: State, index: Index, now: Instant
 ) -> None:
     repository_history.restore_retained_link(branch, fact.link, index)
 
 
-@apply_fact.register
+@fold.register
 def _fold_command_set_or_undid_something(
     fact: CommandSetOrUndidSomething, branch: State, index: Index, now: Instant
 ) -> None:
     last_commands.record_last_command(branch, fact, index, now)
 
 
-@apply_fact.register
+@fold.register
 def _fold_terminal_command_answered(fact: TerminalCommandAnswered, branch: State, index: Index, now: Instant) -> None:
     """Leave the state unchanged. The fact is only kept in the log, for ``ecos why`` and the terminal."""
 
 
-@apply_fact.register
+@fold.register
 def _fold_reply_withheld(fact: ReplyWithheld, branch: State, index: Index, now: Instant) -> None:
     """Leave the state unchanged. The fact is only kept in the log, for ``ecos why`` and the terminal."""

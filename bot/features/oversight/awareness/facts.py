@@ -9,7 +9,7 @@ from bot.record.link import Provenance
 from bot.record.log_text import LogFormatter, format_provenance, format_timestamp
 from bot.state.feature_tables.activity import IDLE_PERIODS, IdlePeriod
 from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
-from bot.state.fold.facts import apply_fact
+from bot.state.fold.facts import fold
 from bot.state.model import State
 from bot.state.tables import FeatureTable, prefer_new_item_row
 
@@ -83,6 +83,6 @@ class DigestDue(FeatureInbound):
         return f"the weekly digest in {log.format_item(self.item)} is due"
 
 
-@apply_fact.register
+@fold.register
 def _fold_idle_observed(fact: BotOnlyActivityObserved, branch: State, index: Index, now: Instant) -> None:
     IDLE_PERIODS.put(branch, fact.item, IdlePeriod(fact.since, fact.until), index)

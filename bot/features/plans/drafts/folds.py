@@ -20,13 +20,13 @@ from bot.features.plans.drafts.table import (
 from bot.record.action import Aspect, Reply
 from bot.record.draft import DraftAuthorKind
 from bot.record.payload import Done
-from bot.state.fold.facts import apply_fact
+from bot.state.fold.facts import fold
 from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
 from bot.state.pending import PendingAction
 
 
-@apply_fact.register
+@fold.register
 def _fold_draft_approved(fact: DraftApproved, branch: State, index: Index, now: Instant) -> None:
     """Close the approved draft, and make it the section of its item if its purpose has a section."""
     draft = OPEN_DRAFTS.of(branch).get(fact.draft)

@@ -16,7 +16,7 @@ from bot.record.link_facts import LinksInferred
 from bot.record.text import Span
 from bot.state import graph
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.fold.facts import apply_fact
+from bot.state.fold.facts import fold
 from bot.state.model import State
 
 
@@ -87,6 +87,6 @@ def _may_infer_link(link: Link, state: State) -> bool:
     )
 
 
-@apply_fact.register
+@fold.register
 def _fold_links_inferred(fact: LinksInferred, branch: State, index: Index, now: Instant) -> None:
     graph.replace_inferred_links(branch, fact, index)

@@ -29,7 +29,7 @@ from bot.state.feature_tables.ci_runs import (
 )
 from bot.state.feature_tables.claims import list_issues_closed_by
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_last_dependency_merge_time, list_needed_pulls
-from bot.state.fold.facts import apply_fact
+from bot.state.fold.facts import fold
 from bot.state.model import State
 
 UNUSED_WORKFLOW_AGE = Duration(35 * DAY)
@@ -266,6 +266,6 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
 NEEDS = DecisionNeeds(_list_read_keys, ask=examine_run)
 
 
-@apply_fact.register
+@fold.register
 def _fold_run_observed(fact: RunObserved, branch: State, index: Index, now: Instant) -> None:
     _store_run(branch, fact, index, now)

@@ -12,7 +12,7 @@ from bot.record.inbound import BackgroundWorkFailed, FeatureInbound, Inbound, Re
 from bot.record.kind import Fact, kind
 from bot.record.log_text import LogFormatter
 from bot.state import imports
-from bot.state.fold.facts import apply_fact
+from bot.state.fold.facts import fold
 from bot.state.imports import SCANS, Scan
 from bot.state.model import State
 
@@ -86,11 +86,11 @@ def _derive_progress_fact(inbound: Inbound, state: State) -> Fact | None:
             return None
 
 
-@apply_fact.register
+@fold.register
 def _fold_import_advanced(fact: ImportAdvanced, branch: State, index: Index, now: Instant) -> None:
     imports.record_import_step(branch, fact, index, now)
 
 
-@apply_fact.register
+@fold.register
 def _fold_import_begun(fact: ImportBegun, branch: State, index: Index, now: Instant) -> None:
     imports.begin_reimport(branch, fact, index, now)

@@ -17,7 +17,7 @@ from bot.state.feature_tables.consent import (
     move_to_end_of_second,
 )
 from bot.state.feature_tables.repairs import is_agent_pull
-from bot.state.fold.facts import apply_fact
+from bot.state.fold.facts import fold
 from bot.state.model import State
 from bot.work.requests import find_order_of_round
 from bot.work.runnable import list_issues_to_run
@@ -78,7 +78,7 @@ def build_consent_call(item: IssueId, by: Actor, work: WorkModel) -> ConsentCall
     return ConsentCalled(item, by, tuple(issue for issue in list_issues_to_run(item, work) if issue != item))
 
 
-@apply_fact.register
+@fold.register
 def _fold_consent(fact: ConsentGiven, branch: State, index: Index, now: Instant) -> None:
     for item in (fact.item, *(() if fact.is_for_tests else _list_same_work(fact.item, branch))):
         if item not in branch.items:
