@@ -29,12 +29,6 @@ SLOW = {"ecos-deadline": "60000"}
 
 EDITS = (
     (
-        "bot/features/feature_list.py",
-        "\nfrom bot.orchestrator",
-        "\nfrom bot.features.upkeep.salute.feature import SALUTE\nfrom bot.orchestrator",
-    ),
-    ("bot/features/feature_list.py", "\n)\n", "\n    SALUTE,\n)\n"),
-    (
         "bot/orchestrator/rules/ruleset.py",
         f"RULES_VERSION = {RULES_VERSION}\n",
         f"RULES_VERSION = {RULES_VERSION + 1}\n",
@@ -176,7 +170,9 @@ def test_contributing_guide_lists_exactly_the_files_needed_to_add_a_feature() ->
         "bot/cli/index.py",
         "bot/features/",
         "bot/features/agents/runs/service/bindings.py",
+        "bot/features/feature_list.py",
         "bot/features/plans/drafts/purposes.py",
+        "bot/features/pulls/ci/rerun.py",
         "bot/features/plans/labels/",
         "bot/features/upkeep/mute/",
         "bot/orchestrator/feature.py",
@@ -194,7 +190,7 @@ def test_contributing_guide_lists_exactly_the_files_needed_to_add_a_feature() ->
 
 
 @pytest.mark.long
-def test_new_feature_needs_at_most_three_manual_edits_outside_its_folder(copy: Path) -> None:
+def test_new_feature_needs_at_most_two_manual_edits_outside_its_folder(copy: Path) -> None:
     """Its own tests are new files, and what is generated nobody edits."""
     before, after = files(ROOT), files(copy)
     touched = {name for name in after if after[name] != before.get(name)}
@@ -202,7 +198,7 @@ def test_new_feature_needs_at_most_three_manual_edits_outside_its_folder(copy: P
     by_hand -= WRITTEN | SCENARIOS.keys()
 
     assert by_hand == {name for name, _, _ in EDITS}
-    assert len(by_hand) <= 3
+    assert len(by_hand) <= 2
     assert touched >= WRITTEN
 
 

@@ -45,7 +45,7 @@ class Saluted(Fact):
         SALUTES.put(branch, self.item, count + 1, index)
 
     def describe(self, log: LogFormatter) -> str:
-        return _describe_salute(self, log)
+        return f"{format_provenance(self.provenance)} saluted to {log.format_item(self.item)}"
 
 
 @kind("salute-called")
@@ -56,7 +56,7 @@ class SaluteCalled(FeatureInbound):
     provenance: Provenance
 
     def describe(self, log: LogFormatter) -> str:
-        return _describe_salute(self, log)
+        return f"{format_provenance(self.provenance)} called salute for {log.format_item(self.item)}"
 
 
 @kind("salutes-shown")
@@ -85,10 +85,6 @@ def _decide_salute_call(inbound: Inbound, situation: Situation) -> Decision:
         return EMPTY_DECISION
     saluted = Saluted(inbound.item, inbound.provenance)
     return Decision(facts=(saluted, TerminalCommandAnswered(())))
-
-
-def _describe_salute(fact: Saluted | SaluteCalled, log: LogFormatter) -> str:
-    return f"{format_provenance(fact.provenance)} saluted to {log.format_item(fact.item)}"
 
 
 FEATURE = Feature(
