@@ -19,7 +19,6 @@ from bot.cli.plans.turns import list_turn_rows, print_turns
 from bot.cli.terminal import json_option, pass_environment
 from bot.features.agents.runs.facts import BeatCalled
 from bot.orchestrator.say import replies
-from bot.orchestrator.say.history_tracer import HISTORY_TRACERS
 from bot.orchestrator.why.bot_report import BotReport
 from bot.orchestrator.why.cause_history import (
     CauseEvent,
@@ -29,6 +28,7 @@ from bot.orchestrator.why.cause_history import (
     read_cause_events,
 )
 from bot.orchestrator.why.cause_narrator import CauseNarrator
+from bot.orchestrator.why.history_tracer import HISTORY_TRACERS
 from bot.orchestrator.why.log_describer import LogDescriber
 from bot.record.action import RefreshItemAspect
 from bot.record.log_text import format_timestamp

@@ -156,7 +156,7 @@ class CauseNarrator(Record):
         was_unneeded = done.already and not (done.refused and done.status)
         parts = [
             "it was so already" if was_unneeded else f"GitHub answered {done.status}",
-            *(detail.describe(self.say) for detail in done.details.get_all(WriteOutcomeDetail)),
+            *(detail.describe(self.say) for detail in done.details if isinstance(detail, WriteOutcomeDetail)),
             f"comment {done.comment}" if done.comment else "",
             f"made from entry {done.as_of}" if done.as_of else "",
             f"{done.twins_removed} late copies removed" if done.twins_removed else "",

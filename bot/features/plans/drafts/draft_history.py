@@ -18,13 +18,14 @@ from bot.features.plans.drafts.facts import CrewAnswered, DraftAsked, DraftFact,
 from bot.features.plans.drafts.inbounds import BRIEF_STEPS, COMPARISON_STEP, LOOKUPS_STEP, VERIFIER_STEP
 from bot.features.plans.drafts.writers.crew_budgets import CostBooked
 from bot.log.history import HistoryReader
-from bot.orchestrator.say.history_tracer import HistoryTracer, TracedHistory
 from bot.orchestrator.why.cause_history import CauseEvent, did_decision_take_effect, read_cause_events
+from bot.orchestrator.why.history_tracer import HistoryTracer, TracedHistory
+from bot.orchestrator.why.log_describer import LogDescriber
 from bot.record import codec
 from bot.record.action import ActionId, Aspect, RefreshItemAspect, make_action_id
 from bot.record.draft import ModelUsage
 from bot.record.entry import Entry
-from bot.record.log_text import LogFormatter, format_provenance, format_timestamp
+from bot.record.log_text import format_provenance, format_timestamp
 from bot.record.payload import Decided, Done
 
 _RELEVANT_ENTRY_KINDS = frozenset((codec.get_kind_name(Decided), codec.get_kind_name(Done)))
@@ -142,7 +143,7 @@ _DRAFT_ID_PATTERN = re.compile("[0-9a-f]{8}")
 """Matches the id of a draft."""
 
 
-def _trace_draft(subject: str, history: HistoryReader, log: LogFormatter) -> TracedHistory | None:
+def _trace_draft(subject: str, history: HistoryReader, log: LogDescriber) -> TracedHistory | None:
     """Return the history of the draft whose id is ``subject``, or None if there is no such draft."""
     events = list_draft_events(DraftId(subject), history) if _DRAFT_ID_PATTERN.fullmatch(subject) else ()
     if not events:
@@ -152,7 +153,7 @@ def _trace_draft(subject: str, history: HistoryReader, log: LogFormatter) -> Tra
     return TracedHistory(tuple(entries.values()), (heading, *_HistoryRenderer(log).render_events(events)))
 
 
-def _describe_item_drafts(item: IssueId, history: HistoryReader, log: LogFormatter) -> Iterator[str]:
+def _describe_item_drafts(item: IssueId, history: HistoryReader, log: LogDescriber) -> Iterator[str]:
     """Yield the lines of `ecos why` that summarize the drafts and the section of ``item``."""
     events = [
         event
@@ -174,7 +175,7 @@ class _HistoryRenderer(Record):
     Briefs are read from the side table. If one is erased, its line says so.
     """
 
-    say: LogFormatter
+    say: LogDescriber
 
     def render_events(self, events: Sequence[DraftEvent]) -> Iterator[str]:
         """Yield a summary, the details and the cause of each event, in log order."""

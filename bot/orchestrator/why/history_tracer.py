@@ -6,8 +6,8 @@ from bot.basics.record import Record
 from bot.basics.registry import Registry
 from bot.basics.vocabulary import IssueId
 from bot.log.history import HistoryReader
+from bot.orchestrator.why.log_describer import LogDescriber
 from bot.record.entry import Entry
-from bot.record.log_text import LogFormatter
 
 
 class TracedHistory(Record):
@@ -20,9 +20,9 @@ class TracedHistory(Record):
 class HistoryTracer(Record):
     """Lets ``ecos why`` find the history of a feature's things that have a name of their own."""
 
-    named: Callable[[str, HistoryReader, LogFormatter], TracedHistory | None]
+    named: Callable[[str, HistoryReader, LogDescriber], TracedHistory | None]
     """Finds the history of a thing by its name."""
-    at: Callable[[IssueId, HistoryReader, LogFormatter], Iterable[str]]
+    at: Callable[[IssueId, HistoryReader, LogDescriber], Iterable[str]]
     """Describes all such things at an item."""
 
 
