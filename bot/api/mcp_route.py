@@ -96,6 +96,8 @@ class McpEndpoint:
                 response.headers[SESSION_HEADER] = secrets.token_hex(16)
             case {"method": "notifications/cancelled", "params": {"requestId": request_id}}:
                 self._running_calls.cancel(server.client, request_id)
+            case _:
+                pass
         return response
 
     @cached_property
@@ -110,7 +112,8 @@ class McpEndpoint:
                 return not self.tools[name].local
             case {"id": _}:
                 return True
-        return False
+            case _:
+                return False
 
     async def _check_http_request(self, request: Request) -> None:
         """Raise Refused unless the host, the origin, the token and the method of ``request`` are allowed."""

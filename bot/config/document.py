@@ -8,7 +8,7 @@ from copy import replace
 from dataclasses import dataclass
 from functools import lru_cache
 from pathlib import Path
-from typing import Any
+from typing import Any, cast
 
 import yaml
 from yaml.constructor import SafeConstructor
@@ -136,12 +136,13 @@ def _check_quotes_and_aliases(text: str, *, forbid_aliases: bool, is_prose: bool
     position = 0
     try:
         for event in yaml.parse(text, yaml.SafeLoader):
-            position = event.end_mark.index
+            start, end = cast("tuple[yaml.Mark, yaml.Mark]", (event.start_mark, event.end_mark))
+            position = end.index
             if isinstance(event, yaml.ScalarEvent) and event.style == '"':
-                _refuse_windows_path(text, text.index('"', event.start_mark.index), is_prose=is_prose)
+                _refuse_windows_path(text, text.index('"', start.index), is_prose=is_prose)
             if isinstance(event, yaml.AliasEvent) and not aliases.is_defined(event.anchor):
                 return  # It is probably a pattern such as *-old, which composing reports.
-            aliases.count_event(event)
+            aliases.count_event(event, start, end)
     except ScannerError as error:
         # A path such as "C:\Users" has an unknown escape, and one such as "C:\temp\" has no end.
         if error.context_mark and error.problem_mark:
@@ -180,16 +181,16 @@ class _AliasCounter:
     def is_defined(self, anchor: str | None) -> bool:
         return anchor in self._length_by_anchor or any(anchor == name for name, _ in self._open_parts)
 
-    def count_event(self, event: Any) -> None:
+    def count_event(self, event: yaml.Event, start: yaml.Mark, end: yaml.Mark) -> None:
         """Raises ConfigMistake for an alias that is forbidden, recursive or exceeds the limit."""
         if isinstance(event, yaml.AliasEvent):
-            self._count_alias(str(event.anchor), event.start_mark.line + 1)
+            self._count_alias(str(event.anchor), start.line + 1)
         if isinstance(event, yaml.ScalarEvent | yaml.CollectionStartEvent):
-            self._open_parts.append((event.anchor, event.start_mark.index + self._expanded_chars))
+            self._open_parts.append((event.anchor, start.index + self._expanded_chars))
         if isinstance(event, yaml.ScalarEvent | yaml.CollectionEndEvent):
-            anchor, start = self._open_parts.pop()
+            anchor, expanded_start = self._open_parts.pop()
             if anchor is not None:
-                self._length_by_anchor[anchor] = event.end_mark.index + self._expanded_chars - start
+                self._length_by_anchor[anchor] = end.index + self._expanded_chars - expanded_start
         if len(self._open_parts) > sys.getrecursionlimit():
             raise RecursionError  # Composing would raise it too, and parsing a million brackets first takes minutes.
 
@@ -244,7 +245,7 @@ class _TextConstructor(SafeConstructor):
 
 
 for _tag in ("bool", "int", "float", "timestamp"):
-    _TextConstructor.add_constructor(f"tag:yaml.org,2002:{_tag}", SafeConstructor.construct_scalar)
+    _TextConstructor.add_constructor(f"tag:yaml.org,2002:{_tag}", SafeConstructor.construct_scalar)  # type: ignore[type-var]
 
 
 @dataclass(frozen=True, slots=True)
