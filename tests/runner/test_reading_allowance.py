@@ -166,3 +166,19 @@ async def test_result_does_not_count_unless_the_bot_has_recorded_it():
     answer = ReportResult(may_go_on=True)
 
     assert not await session.JobSession(script_bot([], answer), LEASED_JOB, {}, print).report({})
+
+
+async def test_work_that_finishes_during_the_report_which_stops_it_keeps_its_result(monkeypatch):
+    monkeypatch.setattr(meter, "REPORT_INTERVAL_SECONDS", 0)
+    is_reporting = asyncio.Event()
+
+    async def work():
+        await is_reporting.wait()
+        return "result"
+
+    async def report_use():
+        is_reporting.set()
+        await asyncio.sleep(0)
+        return False
+
+    assert await meter.run_metered(work(), report_use) == "result"
