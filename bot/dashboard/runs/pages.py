@@ -137,7 +137,7 @@ def _describe_attempt_result(viewer: Viewer, item: IssueId, attempt: AgentAttemp
     """Say how ``attempt`` ended, in the same words as the run's comment on GitHub."""
     texts = TEXTS[viewer.audience.state.policy.language]
     ending = name_attempt_ending(item, attempt, viewer.audience.state)
-    return str(texts.result(ending=ending, turn=bool(attempt.repairs)))
+    return str(texts.result(ending=ending, is_repair=bool(attempt.repairs)))
 
 
 def _describe_run_pull(viewer: Viewer, run: Run) -> NamedItem | None:
