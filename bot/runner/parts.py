@@ -9,9 +9,11 @@ from bot.basics.vocabulary import Instant, IssueRef, Language, RepoName
 from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
 from bot.record.proof import UnpublishedChange
 from bot.runner.agents import known_secrets, launch
+from bot.runner.agents.cannot_start import ProgramNotInWorkspace
 from bot.runner.agents.local_sources import read_local_files
 from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.set_up_failure import SetUpFailure
+from bot.runner.agents.source_checks import refuse_lost_sources
 from bot.runner.agents.summary import SummaryStore
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
@@ -82,12 +84,12 @@ class RunnerParts:
         launch_spec = launch.LaunchSpec(self.profile, "", root, root, root, root, self.environment)
         first_commands = self.profile.setup[:1] or self.profile.test  # the set-up may install the others
         launch_spec.resolve_agent_command()
-        launch_spec.refuse_lost_sources(agent=True)
+        refuse_lost_sources(launch_spec, agent=True)
         launch_spec.build_environment(
             agent=True
         )  # This refuses variables with which a denial of the user would be lost.
         for command in first_commands:
-            with suppress(launch.ProgramNotInWorkspace):
+            with suppress(ProgramNotInWorkspace):
                 launch_spec.resolve_program(launch_spec.wrap_command(command.words))
 
     def gather_secrets(self, spec: AttemptSpec | None = None, repository: str = "") -> SecretScanner:

@@ -13,7 +13,8 @@ from typing import Any
 
 import pytest
 
-from bot.runner.agents.launch import CannotStart, LaunchSpec
+from bot.runner.agents.cannot_start import CannotStart
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.profiles import load_profile
 from bot.runner.agents.progress import ProgramProgress

@@ -8,7 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from bot.runner.agents.launch import CannotStart, LaunchSpec, ProgramNotInWorkspace
+from bot.runner.agents.cannot_start import CannotStart, ProgramNotInWorkspace
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.progress import ProgramProgress
 from bot.runner.agents.set_up_failure import SetUpFailure

@@ -17,6 +17,7 @@ from bot.runner.agents.installed_programs import explain_hidden_programs
 from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.profiles import load_accepted_tests, load_profiles, locate_accepted_tests, locate_user_profiles
+from bot.runner.agents.source_checks import refuse_lost_sources
 from bot.runner.agents.variables.gathering import list_missing_variables
 from bot.runner_api.preflight.report import PreflightObstacle
 from bot.runner_api.preflight.reported_causes import ReportedCauses
@@ -71,7 +72,7 @@ def check_variables(environment: Mapping[str, str]) -> Iterator[Diagnosis]:
     nowhere = Path(os.devnull)
     for profile in _load_used_profiles(environment):
         try:
-            LaunchSpec(profile, "", nowhere, nowhere, nowhere, nowhere, environment).refuse_lost_sources(agent=True)
+            refuse_lost_sources(LaunchSpec(profile, "", nowhere, nowhere, nowhere, nowhere, environment), agent=True)
         except Misconfigured as error:
             yield report_warning("profiles", str(error))
 

@@ -7,8 +7,9 @@ from contextlib import suppress
 from pathlib import Path
 
 from bot.record.proof import MAX_COMMAND_CHARS
+from bot.runner.agents.cannot_start import BubblewrapFailed, CannotStart, ProgramHidden
 from bot.runner.agents.environment import select_base_variables
-from bot.runner.agents.launch import BubblewrapFailed, CannotStart, LaunchSpec, ProgramHidden
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.variables.gathering import gather_command_variables
 from bot.system.places import find_command, list_programs

@@ -11,6 +11,7 @@ from pathlib import Path
 from bot.basics.errors import Misconfigured
 from bot.config.values import quote_for_error
 from bot.runner.agents import environment
+from bot.runner.agents.cannot_start import BubblewrapFailed, CannotStart, ProgramHidden, ProgramNotInWorkspace
 from bot.runner.agents.fence import bubblewrap
 from bot.runner.agents.fence.disk import LocalDisk
 from bot.runner.agents.fence.mounts import Fence, FenceRequest, build_fence, find_clone, find_paths_to_list
@@ -46,31 +47,6 @@ FAILED_OUTPUT_NAME = "failed-tests.txt"
 KILO_ADVICE = "Kilo's extension for the editor is not enough: `npm install --global @kilocode/cli` installs its program"
 _LIST_VARIABLES = {"PYTHONPATH": os.pathsep, "GOPRIVATE": ",", "PIP_CONSTRAINT": " ", "UV_CONSTRAINT": " "}
 """The variables of links that hold lists, each with its separator."""
-_CONTAINER_PROGRAMS = ("docker", "podman", "nerdctl")
-
-
-class CannotStart(Misconfigured):
-    """A program cannot start because of this machine or the profile, and not because of the agent or the issue."""
-
-    def __init__(self, message: str, program: str = "") -> None:
-        super().__init__(message)
-        self.program = program
-        """The name of the program, if it is missing or broken."""
-
-
-class ProgramNotInWorkspace(CannotStart):
-    """A set-up or test command names a program file of the repository, and the workspace lacks that file."""
-
-
-class ProgramHidden(CannotStart):
-    """This machine has the program, but bubblewrap does not show it."""
-
-
-class BubblewrapFailed(CannotStart):
-    """bubblewrap itself does not start."""
-
-    def __init__(self, profile_name: str, problem: str) -> None:
-        super().__init__(f"the profile {profile_name} runs nothing without bubblewrap, which does not start: {problem}")
 
 
 def format_command(command: ProjectCommand) -> str:
@@ -255,7 +231,7 @@ class LaunchSpec:
         if start and wrapper[start - 1].startswith("-") and not wrapper[start].startswith("-"):
             start -= 1
         mount = wrapper[start : end + 1]
-        paths = (*self.borrowed, *self._list_source_paths(agent=agent))
+        paths = (*self.borrowed, *self.list_granted_source_paths(agent=agent))
         more = (word.replace("{clone}", str(path)) for path in paths for word in mount)
         return (*wrapper[: end + 1], *more, *wrapper[end + 1 :])
 
@@ -361,54 +337,7 @@ class LaunchSpec:
         )
         return grant_variables(self.gather_variables(agent=agent), recipient)
 
-    def refuse_lost_sources(self, *, agent: bool) -> None:
-        """Raise CannotStart if an installer would miss a package source, and so take a namesake from elsewhere."""
-        profile = self.profile
-        grant = self.grant_variables(agent=agent)
-        if names := ", ".join(grant.unlisted_sources):
-            place = f"the profile {profile.name}"
-            if not (profile.command or profile.is_built_in):  # No file has it: it stands in where no runner has run.
-                place = "your agent's profile and run `ecos run --agent NAME` once"
-            raise CannotStart(
-                f"nothing runs without the package source in {names}, which holds a password: "
-                f"add it to `variables` of {place}, or unset it"
-            )
-        wrapper = " ".join(profile.wrapper)
-        is_container = wrapper and Path(profile.wrapper[0]).stem.casefold() in _CONTAINER_PROGRAMS
-        if is_container and "{variable}" not in wrapper and "--env-" not in wrapper:
-            for name in filter(is_source_variable, grant.variables):
-                if name not in wrapper:
-                    raise CannotStart(
-                        f"nothing runs without the package source in {name}, which the container does not get: "
-                        f'add `-e, "{{variable}}"` to `wrapper` of the profile {profile.name}, or unset it'
-                    )
-        if profile.bubblewrap and (paths := self._list_source_paths(agent=agent)):
-            fence = build_fence(self.build_fence_request(agent=agent), LocalDisk())
-            if hidden := ", ".join(str(path) for path in paths if fence.find_hidden_stop(str(path), LocalDisk())):
-                raise CannotStart(
-                    f"nothing runs without the package source {hidden}, which bubblewrap hides. To show it, give the "
-                    f"profile {profile.name} `bubblewrap: {{read: [{hidden}]}}`"
-                )
-
-    def refuse_hidden_installer_settings(self, command: Command) -> None:
-        """Raise CannotStart if ``command`` starts an installer whose source is in a file that bubblewrap hides."""
-        if not self.profile.bubblewrap:
-            return
-        granted = self.grant_variables(agent=False).variables
-        for file in iter_source_files(bubblewrap.build_base_request(self.environment)):
-            installer = file.installer
-            if file.has_credential and installer.is_started_by(command) and not file.is_replaced_by(granted):
-                fence = build_fence(self.build_fence_request(agent=False), LocalDisk())
-                if fence.find_hidden_stop(file.path, LocalDisk()):
-                    advice = f"give the profile {self.profile.name} `bubblewrap: {{read: [{file.path}]}}`"
-                    if installer.usual_variable:
-                        advice = f"set {installer.usual_variable} and list it under `variables`, or {advice}"
-                    raise CannotStart(
-                        f"no installer runs without the package source in {file.path}, which bubblewrap hides since "
-                        f"it has a password: {advice}"
-                    )
-
-    def _list_source_paths(self, *, agent: bool) -> list[Path]:
+    def list_granted_source_paths(self, *, agent: bool) -> list[Path]:
         """List the files and folders that are named by the package sources which a program gets from the shell."""
         granted = self.grant_variables(agent=agent).variables
         names = (name for name in filter(is_source_variable, granted) if granted[name] == self.environment.get(name))
@@ -493,7 +422,7 @@ class LaunchSpec:
         # The folder of the profiles is private as a whole, but a script that lies there is meant to run.
         beside_profiles = self._list_named_files(word for word in words if word.startswith("{profiles}/"))
         base_request = bubblewrap.build_base_request(self.environment)
-        source_paths = self._list_source_paths(agent=agent)
+        source_paths = self.list_granted_source_paths(agent=agent)
         # An installer's settings are private as a rule. A folder is shown only if it has nothing private.
         source_files = [str(path) for path in source_paths if path.is_file()]
         source_files += (file.path for file in iter_source_files(base_request) if not file.has_credential)

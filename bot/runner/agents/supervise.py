@@ -12,12 +12,9 @@ from copy import replace
 from pathlib import Path
 
 from bot.runner.agents.acp_session import AcpSession
+from bot.runner.agents.cannot_start import ProgramNotInWorkspace
 from bot.runner.agents.gh_config import write_gh_config
-from bot.runner.agents.launch import (
-    FAILED_OUTPUT_NAME,
-    LaunchSpec,
-    ProgramNotInWorkspace,
-)
+from bot.runner.agents.launch import FAILED_OUTPUT_NAME, LaunchSpec
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.output import (
     READERS_BY_FORMAT,
@@ -25,6 +22,7 @@ from bot.runner.agents.output import (
     JsonEventReader,
 )
 from bot.runner.agents.progress import ProgramProgress
+from bot.runner.agents.source_checks import refuse_hidden_installer_settings, refuse_lost_sources
 from bot.runner.agents.suite_output import SuiteOutput
 from bot.runner.agents.summary import SummaryStore
 from bot.runner.agents.supervised_program import ProgramEnding, SupervisedProgram, run_cleanup_command
@@ -40,7 +38,7 @@ async def run_agent(launch_spec: LaunchSpec, prompt: str, progress: ProgramProgr
     The programs of the test commands are looked up first, so that no money is spent on work that this machine
     could not test.
     """
-    launch_spec.refuse_lost_sources(agent=True)
+    refuse_lost_sources(launch_spec, agent=True)
     for command in launch_spec.profile.test_commands_for(launch_spec.repository):
         if launch_spec.is_unproven(command):
             continue
@@ -98,13 +96,13 @@ async def run_commands(
         _prepare_private_folders(launch_spec)
         progress = ProgramProgress(most_seconds=launch_spec.profile.timeout)
         command_spec = launch_spec.prepare_for(command)
-        command_spec.refuse_lost_sources(agent=False)
+        refuse_lost_sources(command_spec, agent=False)
         # A test command may install too, as `uv run` and `cargo test` do.
         if sources := ", ".join(command_spec.grant_variables(agent=False).withheld_sources):
             reason = f"{name} is not run, since another person's commits do not get the password in {sources}"
             add_to_log(launch_spec.log, f"--- {reason}")
             return ProgramEnding("crashed", reason, reason, command, printed=reason)
-        command_spec.refuse_hidden_installer_settings(command.words)
+        refuse_hidden_installer_settings(command_spec, command.words)
         try:
             if not (launch_spec.workspace / command.folder).is_dir():
                 raise ProgramNotInWorkspace(f"the repository has no folder {command.folder}")

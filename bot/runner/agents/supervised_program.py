@@ -11,13 +11,9 @@ from typing import Any
 
 from bot.runner.agents.acp_session import AcpSession
 from bot.runner.agents.activity import show_agent, show_command
+from bot.runner.agents.cannot_start import BubblewrapFailed, CannotStart
 from bot.runner.agents.fence.bubblewrap import explain_failed_start
-from bot.runner.agents.launch import (
-    BubblewrapFailed,
-    CannotStart,
-    LaunchSpec,
-    format_command,
-)
+from bot.runner.agents.launch import LaunchSpec, format_command
 from bot.runner.agents.log import ProgramLog, record_log_sources, strip_control_characters
 from bot.runner.agents.loops.watch import LoopWatch
 from bot.runner.agents.output import (

@@ -17,6 +17,7 @@ from bot.basics.vocabulary import IssueRef
 from bot.record.clients import FAILURES_OF_WORK, INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED_ENDINGS, AgentAttemptEnding
 from bot.record.proof import MAX_COMMAND_CHARS
 from bot.runner.agents import launch, supervise
+from bot.runner.agents.cannot_start import BubblewrapFailed, CannotStart, ProgramHidden
 from bot.runner.agents.log import add_to_log
 from bot.runner.attempt.agent_stage import AgentStage
 from bot.runner.attempt.branch_lock import PlanBranchLock
@@ -66,7 +67,7 @@ _WORDS_BY_REPAIR = {
 _REPAIRS_POSSIBLE_WITHOUT_AGENT = {"conflicts", "base-fixed", "dependency-changed"}
 """The reasons for a repair for which merging the base, or testing again, may be enough."""
 _ENDINGS_BY_EXCEPTION: dict[type[Exception], AgentAttemptEnding] = {
-    launch.CannotStart: AgentAttemptEnding.NO_PROGRAM,
+    CannotStart: AgentAttemptEnding.NO_PROGRAM,
     CommitsNotAllowed: AgentAttemptEnding.STOPPED,
     WordsNotAllowed: AgentAttemptEnding.STOPPED,
     ForeignCommitsConflict: AgentAttemptEnding.FOREIGN_COMMITS,
@@ -162,11 +163,11 @@ class AttemptExecutor:
         except SiblingBaseMissing as error:
             fetch = FailedCommand("git fetch", missing_base=error.branch[:MAX_COMMAND_CHARS], sibling=error.repository)
             return AttemptResult(AgentAttemptEnding.CLONE_FAILED, str(error), failed_command=fetch)
-        except launch.ProgramHidden as error:
+        except ProgramHidden as error:
             name = self._parts.gather_secrets(self.spec).mask(Path(error.program).name)[:MAX_COMMAND_CHARS]
             start = FailedCommand("bwrap", hidden_program=name)
             return AttemptResult(AgentAttemptEnding.NO_PROGRAM, str(error), failed_command=start)
-        except launch.BubblewrapFailed as error:
+        except BubblewrapFailed as error:
             start = FailedCommand("bwrap", lacks_bubblewrap=True)
             return AttemptResult(AgentAttemptEnding.NO_PROGRAM, str(error), failed_command=start)
         except tuple(_ENDINGS_BY_EXCEPTION) as error:

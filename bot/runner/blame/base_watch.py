@@ -10,8 +10,8 @@ from typing import Literal
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import RepoName
+from bot.runner.agents.cannot_start import CannotStart
 from bot.runner.agents.installed_programs import digest_installed_programs
-from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.git.clone import ORIGIN_REF_PREFIX, BranchMissing
 from bot.runner.git.fresh_checkout import BaseCommit

@@ -5,6 +5,7 @@ from collections.abc import AsyncIterator, Iterable, Mapping
 from contextlib import asynccontextmanager, closing, suppress
 
 from bot.runner.agents import launch, supervise
+from bot.runner.agents.cannot_start import CannotStart
 from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.blame.probe import prepare_probe
 from bot.runner.folder import Folder, IssueFiles
@@ -50,7 +51,7 @@ async def clean_up_job(files: IssueFiles, profile: AgentLaunchProfile, environme
         log=folder / "log",
         environment=environment,
     )
-    with suppress(launch.CannotStart, OSError):  # The next job with these files tries again.
+    with suppress(CannotStart, OSError):  # The next job with these files tries again.
         await supervise.end_leftover_processes(launch_spec)
         await supervise.end_leftover_processes(prepare_probe(launch_spec))
         await asyncio.to_thread(remove_tree, folder)

@@ -12,6 +12,7 @@ from typing import Literal
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import RepoName
 from bot.runner.agents import launch
+from bot.runner.agents.cannot_start import CannotStart
 from bot.runner.agents.installed_programs import explain_hidden_programs
 from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.progress import ProgramProgress
@@ -75,7 +76,7 @@ async def check_agent(
         if profile.script:
             return [ProfileDiagnosis("program", "ok", program)]
         outcome = await probe.run_in_scratch_repository(launch_spec, Git.from_user_environment(environment), progress)
-    except launch.CannotStart as error:
+    except CannotStart as error:
         return [ProfileDiagnosis("program", "failed", str(error))]
     diagnoses = [ProfileDiagnosis("program", "ok", program)]
     diagnoses += (

@@ -10,11 +10,12 @@ from tempfile import TemporaryDirectory
 
 from bot.basics.errors import Misconfigured
 from bot.config.variables import BUBBLEWRAP_VARIABLE
+from bot.runner.agents.cannot_start import CannotStart, ProgramHidden
 from bot.runner.agents.fence.bubblewrap import TRIAL_SECONDS, find_start_problem
 from bot.runner.agents.fence.choices import read_choices, save_isolation, save_obstacle
 from bot.runner.agents.fence.disk import LocalDisk
 from bot.runner.agents.fence.mounts import build_fence
-from bot.runner.agents.launch import CannotStart, LaunchSpec, ProgramHidden
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.profile_keys import SharedPaths
 from bot.runner.agents.profiles import ProfileLoader, load_profiles

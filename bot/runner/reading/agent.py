@@ -8,6 +8,7 @@ from itertools import takewhile
 from bot.record.draft import CrewFault
 from bot.record.readings import ANSWER_FILE, ReadingInput, ReadingResult
 from bot.runner.agents import launch
+from bot.runner.agents.cannot_start import CannotStart
 from bot.runner.agents.cost_estimate import estimate_cost
 from bot.runner.agents.progress import ProgramProgress
 from bot.runner.agents.supervised_program import ProgramEnding
@@ -79,7 +80,7 @@ class ReadingAgent:
         self._runs.append(progress)
         try:
             yield progress
-        except launch.CannotStart:
+        except CannotStart:
             progress.dollars = 0
             raise
 

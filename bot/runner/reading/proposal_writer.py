@@ -14,6 +14,7 @@ from bot.record.readings import (
     ReadingResult,
 )
 from bot.runner.agents import launch
+from bot.runner.agents.cannot_start import CannotStart
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.reading.agent import ReadingAgent
 from bot.runner.reading.scratch import ScratchFolder
@@ -63,7 +64,7 @@ class ProposalWriter:
                 result = await self._agent.ask(self._launch_spec, job_input)
             else:
                 result = ReadingResult(job_input.number, quotes=await self._scratch.find_quotes(job_input.texts))
-        except launch.CannotStart as error:
+        except CannotStart as error:
             result = ReadingResult(job_input.number, fault=CrewFault.AGENT_FAILED, detail=str(error))
         except (Outage, OSError) as error:
             result = ReadingResult(job_input.number, fault=CrewFault.NO_CHECKOUT, detail=str(error))

@@ -9,9 +9,9 @@ from typing import Literal
 
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import RepoName
+from bot.runner.agents.cannot_start import CannotStart
 from bot.runner.agents.command_lines import format_whole_command
 from bot.runner.agents.installed_programs import digest_installed_programs, explain_hidden_programs
-from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.local_sources import read_local_files
 from bot.runner.agents.log import TAIL_CHARACTERS, strip_control_characters
 from bot.runner.agents.profile import AgentLaunchProfile

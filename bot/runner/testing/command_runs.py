@@ -4,8 +4,9 @@ import asyncio
 from collections.abc import Sequence
 from copy import replace
 
+from bot.runner.agents.cannot_start import CannotStart
 from bot.runner.agents.installed_programs import explain_bubblewrap_fault, find_missing_program, name_missing_program
-from bot.runner.agents.launch import CannotStart, LaunchSpec
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.suite_command import run_test_command
 from bot.runner.git.clone import ORIGIN_REF_PREFIX

@@ -4,8 +4,9 @@ from collections.abc import Collection
 from copy import replace
 from dataclasses import dataclass
 
+from bot.runner.agents.cannot_start import CannotStart
 from bot.runner.agents.installed_programs import explain_bubblewrap_fault, name_missing_program
-from bot.runner.agents.launch import CannotStart, LaunchSpec
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.libraries.set_up import run_set_up_command
 from bot.runner.libraries.surroundings import Surroundings

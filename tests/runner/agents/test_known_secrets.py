@@ -12,8 +12,8 @@ from bot.api.masking import mask_incoming, mask_outgoing
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.service.reports import Report, ReportStore
 from bot.runner.agents.call_secrets import build_secret_variables
+from bot.runner.agents.cannot_start import CannotStart
 from bot.runner.agents.known_secrets import list_plain_words
-from bot.runner.agents.launch import CannotStart
 from bot.runner.agents.local_sources import read_local_files
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.attempt.fingerprint_pages import FingerprintPages

@@ -7,11 +7,12 @@ from pathlib import Path
 
 import pytest
 
+from bot.runner.agents.cannot_start import BubblewrapFailed, CannotStart
 from bot.runner.agents.fence import bubblewrap
 from bot.runner.agents.fence.bubblewrap import iter_arguments
 from bot.runner.agents.fence.mounts import Fence
 from bot.runner.agents.known_secrets import gather_secrets
-from bot.runner.agents.launch import BubblewrapFailed, CannotStart, LaunchSpec
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.profile_keys import RepositorySteps, SharedPaths
 from bot.runner.agents.profiles import _resolve_reviewer, load_profile

@@ -10,7 +10,7 @@ import pytest
 from bot.basics.errors import Misconfigured
 from bot.config.document import parse_document
 from bot.runner.agents import profile_keys
-from bot.runner.agents.launch import CannotStart
+from bot.runner.agents.cannot_start import CannotStart
 from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.profile_keys import parse_repositories
 from bot.runner.agents.profiles import list_user_profile_names, load_profile, load_profiles

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.runner.agents.launch import CannotStart
+from bot.runner.agents.cannot_start import CannotStart
 from bot.runner.agents.progress import ProgramProgress
 from bot.runner.agents.suite_command import run_test_command
 from bot.runner.agents.supervise import end_leftover_processes, run_agent, run_commands

@@ -6,7 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from bot.runner.agents.launch import CannotStart, LaunchSpec
+from bot.runner.agents.cannot_start import CannotStart
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.profiles import load_profile
 from bot.runner.folder import Folder
 from bot.runner.parts import RunnerParts

@@ -10,7 +10,7 @@ import pytest
 from bot.cli.agents.repository_commands.printing import format_base_test
 from bot.cli.checkup.profiles import check_bubblewrap
 from bot.cli.up.bubblewrap import offer_bubblewrap
-from bot.runner.agents.launch import ProgramHidden
+from bot.runner.agents.cannot_start import ProgramHidden
 from bot.runner.agents.profile_keys import RepositorySteps, SharedPaths
 from bot.runner.agents.profiles import load_profile
 from bot.runner.agents.progress import ProgramProgress

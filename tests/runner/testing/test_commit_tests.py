@@ -7,7 +7,8 @@ from types import SimpleNamespace
 import pytest
 
 from bot.runner.agents import supervise
-from bot.runner.agents.launch import CannotStart, LaunchSpec
+from bot.runner.agents.cannot_start import CannotStart
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.suite_command import SuiteCommandEnding

@@ -6,9 +6,11 @@ from copy import replace
 import pytest
 
 from bot.cli.checkup.profiles import check_variables
-from bot.runner.agents.launch import CannotStart, LaunchSpec
+from bot.runner.agents.cannot_start import CannotStart
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import build_plain_profile, load_profile, load_profiles
+from bot.runner.agents.source_checks import refuse_hidden_installer_settings, refuse_lost_sources
 from bot.runner.agents.supervise import run_commands
 from bot.runner.agents.variables import gathering
 from bot.runner.agents.variables.gathering import list_missing_variables, list_secret_variables
@@ -277,7 +279,7 @@ def test_isolation_that_would_lose_a_source_is_refused(tmp_path, settings, varia
     job = build_job(tmp_path, "kilo", settings, {variable: str(tmp_path / path)}, files)
 
     with pytest.raises(CannotStart, match=refusal):
-        job.refuse_lost_sources(agent=False)
+        refuse_lost_sources(job, agent=False)
 
 
 @pytest.mark.parametrize(
@@ -323,12 +325,12 @@ async def test_installer_whose_source_is_in_a_hidden_file_does_not_start_but_oth
     with pytest.raises(CannotStart, match=r"pip\.conf, which bubblewrap hides since it has a password: set PIP_INDEX"):
         await run_commands(job, "the set-up command", (ProjectCommand(install),))
     for command in (("npm", "ci"), ("uv", "pip", "install", "."), ("pytest",)):
-        job.refuse_hidden_installer_settings(command)
-    build_job(tmp_path, "kilo", {"bubblewrap": "true"}, {"PIP_INDEX_URL": INDEX}).refuse_hidden_installer_settings(
-        install
+        refuse_hidden_installer_settings(job, command)
+    refuse_hidden_installer_settings(
+        build_job(tmp_path, "kilo", {"bubblewrap": "true"}, {"PIP_INDEX_URL": INDEX}), install
     )
-    build_job(tmp_path, "kilo", {"bubblewrap": {"read": ["~/.config/pip"]}}, {}).refuse_hidden_installer_settings(
-        install
+    refuse_hidden_installer_settings(
+        build_job(tmp_path, "kilo", {"bubblewrap": {"read": ["~/.config/pip"]}}, {}), install
     )
 
 
@@ -344,7 +346,7 @@ async def test_installer_whose_source_is_in_a_hidden_file_does_not_start_but_oth
 def test_variable_for_another_source_does_not_stand_in_for_a_hidden_file(tmp_path, *, program, path, text, other, same):
     def start(shell):
         job = build_job(tmp_path, "kilo", {"bubblewrap": "true"}, shell, {path: text})
-        job.refuse_hidden_installer_settings((program, "install"))
+        refuse_hidden_installer_settings(job, (program, "install"))
 
     with pytest.raises(CannotStart, match="which bubblewrap hides since it has a password"):
         start({other: "https://mirror.test"})
@@ -356,8 +358,8 @@ def test_hidden_file_is_not_needed_once_a_variable_names_its_server(tmp_path):
     job = build_job(tmp_path, "kilo", {"bubblewrap": "true"}, {"UV_INDEX": "https://mirror.test"}, files)
 
     with pytest.raises(CannotStart, match="set UV_DEFAULT_INDEX"):
-        job.refuse_hidden_installer_settings(("uv", "sync"))
-    replace(job, environment=job.environment | {"UV_INDEX": INDEX}).refuse_hidden_installer_settings(("uv", "sync"))
+        refuse_hidden_installer_settings(job, ("uv", "sync"))
+    refuse_hidden_installer_settings(replace(job, environment=job.environment | {"UV_INDEX": INDEX}), ("uv", "sync"))
 
 
 def test_profile_that_ecos_has_made_up_is_not_named_as_the_place_to_list_a_password(tmp_path):
@@ -365,7 +367,7 @@ def test_profile_that_ecos_has_made_up_is_not_named_as_the_place_to_list_a_passw
     job = replace(job, profile=build_plain_profile("checkout", {}))
 
     with pytest.raises(CannotStart, match=r"PIP_INDEX_URL.* of your agent's profile and run `ecos run --agent NAME`"):
-        job.refuse_lost_sources(agent=False)
+        refuse_lost_sources(job, agent=False)
 
 
 def test_link_adds_its_private_modules_to_the_shells(tmp_path):

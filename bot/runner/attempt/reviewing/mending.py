@@ -10,6 +10,7 @@ from bot.findings.of_commits import has_objections
 from bot.findings.wording import word_file_faults
 from bot.record.proof import FileCheck, ModelReview
 from bot.runner.agents import launch
+from bot.runner.agents.cannot_start import CannotStart
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.supervised_program import ProgramEnding
 from bot.runner.attempt.claim import AttemptClaim
@@ -139,7 +140,7 @@ class MendingChance:
             ending = await self._run_author(workspace, surroundings, context, complaints)
             await record_summary(self._parts, self._spec, workspace)
             problem = await self._check_mend(workspace, before) if ending.kind == "exited" else ending.detail
-        except (launch.CannotStart, ContentRefused, Outage) as error:
+        except (CannotStart, ContentRefused, Outage) as error:
             problem = str(error)
         finally:
             if self._claim.was_given_back:

@@ -5,7 +5,8 @@ from copy import replace
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.record.proof import ModelReview, ReviewFailure
-from bot.runner.agents import launch, supervise
+from bot.runner.agents import supervise
+from bot.runner.agents.cannot_start import CannotStart
 from bot.runner.agents.log import add_to_log
 from bot.runner.attempt.branch_lock import PlanBranchLock
 from bot.runner.attempt.claim import AttemptClaim
@@ -42,7 +43,7 @@ class WorkReviewer:
         """End a reviewer that a killed runner has left."""
         profile = self._parts.profile.reviewer_profile or self._parts.profile
         launch_spec = hand_to_reviewer(self._parts.build_launch_spec(self._spec, workspace), profile)
-        with suppress(launch.CannotStart):
+        with suppress(CannotStart):
             await supervise.end_leftover_processes(launch_spec)
             await supervise.end_leftover_processes(prepare_probe(launch_spec))
 

@@ -6,7 +6,7 @@ from copy import replace
 
 from bot.basics.errors import Outage
 from bot.record.looks import MAX_NAMED_PATHS, CopyState, NamedPaths, Sighting
-from bot.runner.agents.launch import CannotStart
+from bot.runner.agents.cannot_start import CannotStart
 from bot.runner.copies.errors import CopyRefused, NewCopyRefused, SourceMissing, SourceTooLarge
 from bot.runner.copies.rules import SourceFiles
 from bot.runner.copies.source import load_source

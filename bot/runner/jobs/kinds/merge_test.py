@@ -10,7 +10,7 @@ from bot.basics.record import replace
 from bot.basics.vocabulary import IssueRef, RepoName
 from bot.record.pins import PinRehearsal
 from bot.record.proof import MAX_COMMAND_CHARS, CommitProof, clean_proof
-from bot.runner.agents.launch import CannotStart
+from bot.runner.agents.cannot_start import CannotStart
 from bot.runner.agents.log import add_to_log
 from bot.runner.git.branches import check_branch_name
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 
 from bot.basics.vocabulary import IssueRef, PinStage, RepoName
 from bot.record.pins import KeptPin
-from bot.runner.agents.launch import CannotStart
+from bot.runner.agents.cannot_start import CannotStart
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.git.author import SigningFailed, UserCommitMaker

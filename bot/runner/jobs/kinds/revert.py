@@ -8,7 +8,7 @@ from copy import replace
 from functools import partial
 
 from bot.basics.vocabulary import IssueRef, Language, RepoName
-from bot.runner.agents.launch import CannotStart
+from bot.runner.agents.cannot_start import CannotStart
 from bot.runner.agents.log import add_to_log
 from bot.runner.git.author import SigningFailed, UserCommitMaker
 from bot.runner.git.check import check_changes, describe_path_problems

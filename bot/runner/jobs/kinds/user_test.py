@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from copy import replace
 
 from bot.record.proof import MAX_COMMAND_CHARS
-from bot.runner.agents.launch import CannotStart
+from bot.runner.agents.cannot_start import CannotStart
 from bot.runner.agents.log import add_to_log
 from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.git.project_files import read_project_files

@@ -6,7 +6,8 @@ from copy import replace
 from dataclasses import dataclass
 
 from bot.basics.errors import Outage
-from bot.runner.agents.launch import CannotStart, LaunchSpec
+from bot.runner.agents.cannot_start import CannotStart
+from bot.runner.agents.launch import LaunchSpec
 from bot.runner.agents.log import add_to_log
 from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.git.workspace import Workspace
