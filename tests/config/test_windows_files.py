@@ -2,12 +2,16 @@
 
 import json
 import os
+from types import SimpleNamespace
 
 import pytest
 import yaml
 
 from bot.basics.errors import Misconfigured
+from bot.cli.admin import group
+from bot.cluster.group.founding import GroupFolder
 from bot.config.document import parse_document, read_document
+from bot.config.group import AUTHORITY_NAME
 from bot.config.lenient_text import decode_leniently, decode_repository_file
 from bot.config.plain_text import NotTextError, decode_text
 from bot.config.settings_file import read_settings_file
@@ -154,6 +158,15 @@ def test_policy_with_mixed_encodings_is_not_edited(tmp_path):
         turn_on_merging(file)
 
     assert file.read_bytes() == content
+
+
+def test_no_member_is_added_from_a_group_file_with_mixed_encodings(tmp_path, monkeypatch):
+    files = GroupFolder(tmp_path)
+    files.get_config_path(AUTHORITY_NAME).write_bytes(b"group: g1\n" + "# note\r\n".encode("utf-16-le"))
+    monkeypatch.setattr(group, "send_group_request", lambda *_: SimpleNamespace(group="g1", members=()))
+
+    with pytest.raises(Misconfigured, match=r"\.yml: from line 2 on, UTF-8 and UTF-16"):
+        group.add_member({}, files, SimpleNamespace(name="d"))
 
 
 def test_non_utf8_line_is_reported_even_after_a_utf8_byte_order_mark():

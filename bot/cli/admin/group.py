@@ -26,6 +26,7 @@ from bot.cluster.group.status import GroupStatus, render_group_summary
 from bot.cluster.untrusted.advice import render_advice_on_lies
 from bot.config.group import AUTHORITY_NAME, read_group_file
 from bot.config.pbft import FIXED_MEMBERS_MESSAGE
+from bot.config.plain_text import NotTextError, read_text
 from bot.record.group import GroupMemberSeat
 from bot.record.plain import from_plain, to_plain
 
@@ -115,13 +116,15 @@ def add_member(environment: Mapping[str, str], files: GroupFolder, seat: GroupMe
     status = send_group_request(environment, "current")
     if any(row.name == seat.name for row in status.members):
         raise UserMistake(f"{seat.name} is a member: choose another name, or remove it first")
+    authority_file = files.get_config_path(AUTHORITY_NAME)
     try:
-        authority_file = files.get_config_path(AUTHORITY_NAME)
-        if not authority_file.exists() or status.group.encode() not in authority_file.read_bytes():
+        if not authority_file.exists() or status.group not in read_text(authority_file):
             raise Misconfigured(
                 f"{files.path} is not the folder that `ecos group init` made for {status.group}: name it with --folder"
             )
         seat = files.issue_member_files(seat)
+    except NotTextError as error:
+        raise Misconfigured(f"{authority_file}: {error}") from None
     except OSError as error:
         raise build_unwritable_folder_error(files, error) from None
     try:
