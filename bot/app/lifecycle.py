@@ -8,7 +8,9 @@ from copy import replace
 from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
+from socket import socket
 
+from bot.api.routes import WebhookRouter
 from bot.api.server import HttpServer, get_socket_url, open_listening_socket
 from bot.api.shared_socket import SharedSocket
 from bot.app.adapters import ReplicaAdapters, ReplicaTimeouts
@@ -113,20 +115,27 @@ async def run_replica(
         token = renew_operator_token(settings.data_dir, shared.token if shared else None)
         router, end_requests = bot.build_router(token)
         tasks += (_start_task(stack, bot, name, coroutine) for name, coroutine in _list_essential_tasks(bot))
-        server = HttpServer(router, bot.meters.count_refused_connection)
-        server_task = supervisor.start_essential("server", server.serve(sockets=[listening_socket]))
-        stack.push_async_callback(_stop_server, server, server_task)
-        if shared is not None and group is not None:
-            shared_server = HttpServer(router, bot.meters.count_refused_connection)
-            shared_server_task = supervisor.start_essential(
-                "shared server", shared.serve(shared_server, bot.pbft or bot.member)
-            )
-            stack.push_async_callback(_stop_server, shared_server, shared_server_task)
+        server = _start_servers(stack, bot, router, listening_socket, shared)
         stack.callback(end_requests)
         dashboard, key = await _start_dashboard(stack, bot, adapters, token)
         url = get_socket_url(listening_socket)
         _publish_address(stack, settings.data_dir, url)
         yield Running(bot, url, partial(_kill_replica, bot, server, killed, *tasks), dashboard, key)
+
+
+def _start_servers(
+    stack: AsyncExitStack, bot: Bot, router: WebhookRouter, listening_socket: socket, shared: SharedSocket | None
+) -> HttpServer:
+    """Serve ``router`` on the replica's own socket and on the one that its group shares. Return the first server."""
+    server = HttpServer(router, bot.meters.count_refused_connection)
+    server_task = bot.supervisor.start_essential("server", server.serve(sockets=[listening_socket]))
+    stack.push_async_callback(_stop_server, server, server_task)
+    if shared is not None and bot.group is not None:
+        shared_server = HttpServer(router, bot.meters.count_refused_connection)
+        serving = shared.serve(shared_server, bot.pbft or bot.member)
+        shared_server_task = bot.supervisor.start_essential("shared server", serving)
+        stack.push_async_callback(_stop_server, shared_server, shared_server_task)
+    return server
 
 
 def _publish_address(stack: AsyncExitStack, folder: Path, url: str) -> None:

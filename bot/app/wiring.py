@@ -194,15 +194,9 @@ class Bot:
         self.messaging = MessagingService(settings.data_dir, opened.bus, basis, access, timeouts.jobs)
         self.relay = FreshnessRelay(lambda: self.replica, self.messaging.group)
         self.messaging.join(self.member)
-        queues = self.messaging.dispatchers
-        pages = QueuedPages(client, settings.github_api_url, queues[IMPORTS_QUEUE], adapters.now)
+        pages = QueuedPages(client, settings.github_api_url, self.messaging.dispatchers[IMPORTS_QUEUE], adapters.now)
         self.performers: dict[str, JobPerformer] = {IMPORTS_QUEUE: pages.perform_page_job}
-        self.crews: Crews = WordMatcher()
-        queued_crews: Crews = self.crews
-        if settings.crews is not None:
-            self.crews = CrewPool(settings.crews)
-            queued_crews = QueuedCrews(queues[CREWS_QUEUE], access.state)
-            self.performers[CREWS_QUEUE] = build_crew_performer(self.crews, settings.crews.model)
+        queued_crews = self._connect_crews(access)
         # GitHub cannot derive a narrower token from a user's, so with such a token no worker can read pages.
         github = adapters.github(self._wrap_with_attribution(self._user_client or pages))
         self.sessions = self._build_sessions(adapters)
@@ -241,6 +235,15 @@ class Bot:
         self._connect_operations(access)
         self._register_metrics()
         self._connect_clock()
+
+    def _connect_crews(self, access: RepositoryAccess) -> Crews:
+        """Create the crews of this replica, and return those through which its decisions reach them or a worker's."""
+        crew_settings = self.settings.crews
+        self.crews: Crews = WordMatcher() if crew_settings is None else CrewPool(crew_settings)
+        if crew_settings is None:
+            return self.crews
+        self.performers[CREWS_QUEUE] = build_crew_performer(self.crews, crew_settings.model)
+        return QueuedCrews(self.messaging.dispatchers[CREWS_QUEUE], access.state)
 
     def _build_github_client(self, now: Callable[[], Instant]) -> GitHub:
         """Set up the attribution of ecos's own writes, and return the GitHub client for the App or the user's token.

@@ -63,27 +63,14 @@ def read_crew_settings(variables: Mapping[str, str], environment: Mapping[str, s
     """
     errors = SettingErrors()
     deadline_variable = "ECOS_CREW_DEADLINE"
-
-    def parse_number(name: str, minimum: int, maximum: int) -> int:
-        return errors.try_parse(parse_whole_number, name, variables[name], minimum, maximum)
-
-    name = errors.try_parse(validate_model_name, variables["ECOS_LLM"])
-    base_url = errors.try_parse(_parse_base_url, variables["ECOS_LLM_BASE_URL"])
-    key_path = variables[KEY_FILE_VARIABLE]
-    model = ModelSettings(
-        name=name,
-        base_url=base_url,
-        key=errors.try_parse(_read_model_key, variables["ECOS_LLM"], base_url, key_path, environment),
-        price=errors.try_parse(_parse_price, variables["ECOS_LLM_PRICE"]),
-        context=parse_number("ECOS_LLM_CONTEXT", MIN_CONTEXT_TOKENS, _MAX_TOKENS),
-        answer_tokens=parse_number("ECOS_LLM_ANSWER_TOKENS", 16, _MAX_TOKENS),
-        record=errors.try_parse(_parse_record_folder, variables["ECOS_LLM_RECORD"]),
-        replay=errors.try_parse(_parse_replay_folder, variables["ECOS_LLM_REPLAY"]),
-    )
+    model = _parse_model_settings(variables, environment, errors)
     run_limits, day_limits = (
         errors.try_parse(_parse_named_limits, budget, environment.get(budget, "")) for budget in BUDGET_VARIABLES
     )
-    seconds, timeout = (parse_number(name, 1, MAX_CREW_RUN_SECONDS) for name in (deadline_variable, "ECOS_LLM_TIMEOUT"))
+    seconds, timeout = (
+        errors.try_parse(parse_whole_number, name, variables[name], 1, MAX_CREW_RUN_SECONDS)
+        for name in (deadline_variable, "ECOS_LLM_TIMEOUT")
+    )
     reads_code = errors.try_parse(parse_reads_code, variables[READS_CODE_VARIABLE])
     if variables["ECOS_LLM_RECORD"] and variables["ECOS_LLM_REPLAY"]:
         errors.add("ECOS_LLM_RECORD and ECOS_LLM_REPLAY are both set: keep one")
@@ -119,6 +106,29 @@ def read_crew_settings(variables: Mapping[str, str], environment: Mapping[str, s
         split_run=replace(default_split, **run_limits),
         split_deadline=split_deadline,
         environment=tuple((name, environment[name]) for name in INHERITED_VARIABLES if name in environment),
+    )
+
+
+def _parse_model_settings(
+    variables: Mapping[str, str], environment: Mapping[str, str], errors: SettingErrors
+) -> ModelSettings:
+    """Parse the model's settings, apart from its timeout. Each mistake is added to ``errors``."""
+
+    def parse_tokens(name: str, minimum: int) -> int:
+        return errors.try_parse(parse_whole_number, name, variables[name], minimum, _MAX_TOKENS)
+
+    name = errors.try_parse(validate_model_name, variables["ECOS_LLM"])
+    base_url = errors.try_parse(_parse_base_url, variables["ECOS_LLM_BASE_URL"])
+    key_path = variables[KEY_FILE_VARIABLE]
+    return ModelSettings(
+        name=name,
+        base_url=base_url,
+        key=errors.try_parse(_read_model_key, variables["ECOS_LLM"], base_url, key_path, environment),
+        price=errors.try_parse(_parse_price, variables["ECOS_LLM_PRICE"]),
+        context=parse_tokens("ECOS_LLM_CONTEXT", MIN_CONTEXT_TOKENS),
+        answer_tokens=parse_tokens("ECOS_LLM_ANSWER_TOKENS", 16),
+        record=errors.try_parse(_parse_record_folder, variables["ECOS_LLM_RECORD"]),
+        replay=errors.try_parse(_parse_replay_folder, variables["ECOS_LLM_REPLAY"]),
     )
 
 

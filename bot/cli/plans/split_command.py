@@ -117,20 +117,31 @@ def run_split(
     )
     if script:
         check_script(environment, options.script)
+    return _split_by_kind_of_argument(split_item, environment, words, options)
+
+
+def _split_by_kind_of_argument(
+    split_item: Callable[[Mapping[str, str], Sequence[str]], int],
+    environment: Mapping[str, str],
+    words: Sequence[str],
+    options: SplitOptions,
+) -> int:
+    """Find out whether ``words`` begin with an item, a sentence or a file, split that, and return the exit code."""
     is_one_word = len(words[0].split()) == 1
     is_item = is_one_word and not is_file_argument(words[0]) and _names_item(environment, words)
-    if not options.is_plan and (agent or not is_item):
-        _require_only_sentence(words, agent, "--script" if script else "--copy" if source else "--no-plan")
+    if not options.is_plan and (options.agent or not is_item):
+        option = "--script" if options.script else "--copy" if options.copy else "--no-plan"
+        _require_only_sentence(words, options.agent, option)
         return show_and_get_exit_code(split_sentence(environment, words, options), partial(show_reply, environment))
-    if agent and not AGENT_NAME_PATTERN.fullmatch(options.agent):
+    if options.agent and not AGENT_NAME_PATTERN.fullmatch(options.agent):
         raise UserMistake("Nothing was written: --agent needs the name of a profile, such as kilo")
     if options.agent not in ("", NO_AGENT):
         check_planning_agent(environment, options.agent)
-    if not is_one_word and (repositories or not _names_item(environment, words)):
+    if not is_one_word and (options.repositories or not _names_item(environment, words)):
         split = split_sentence if is_sentence_argument(words[0]) else split_file
     elif is_one_word and is_file_argument(words[0]):
         split = split_file
-    elif repositories and not is_item:
+    elif options.repositories and not is_item:
         refuse_mistyped_name(words[0])
         raise UserMistake(
             "Nothing was written: --repository needs an issue, a file that exists, or a sentence in quotes"
