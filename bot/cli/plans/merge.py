@@ -138,18 +138,20 @@ def merge_command(
     if cancel:
         return _cancel_merge(environment, item)
     sleep_guard = SleepGuard(environment, refusal_delay_seconds=LONG_MERGE_SECONDS)
-    named = tuple(map(_parse_release, releases))
-    waived = tuple(complete_item(strip_punctuation(pull), environment) for pull in despite_checks_of)
-    registrations = list_local_registrations(environment, partial(print_safe_text, err=True))
     asked = ListMerge(
         item,
-        releases=named,
-        offers=registrations,
-        despite_checks_of=waived,
+        releases=tuple(map(_parse_release, releases)),
+        despite_checks_of=tuple(complete_item(strip_punctuation(pull), environment) for pull in despite_checks_of),
+        offers=list_local_registrations(environment, partial(print_safe_text, err=True)),
         despite_checks=despite_checks,
         wait_for_pins=wait_for_pins,
         without_ci=without_ci,
     )
+    return _confirm_and_merge(environment, asked, sleep_guard, yes=yes)
+
+
+def _confirm_and_merge(environment: Mapping[str, str], asked: ListMerge, sleep_guard: SleepGuard, *, yes: bool) -> int:
+    """Show the list of a merge. Once the person agrees, request it and wait for its end. Return the exit code."""
     merge_list = _show_merge_list(environment, replace(asked, may_be_stored=True))
     is_confirmed = False
     if merge_list.is_stored:
@@ -170,31 +172,31 @@ def merge_command(
     if not merge_list.is_on:
         _offer_to_enable_merging(environment, merge_list, asked.offers, may_ask=has_terminal() and not yes)
     if not yes and _choose_to_wait(merge_list):
-        wait_for_pins = True
-        merge_list = _show_merge_list(environment, replace(asked, wait_for_pins=True))
+        asked = replace(asked, wait_for_pins=True)
+        merge_list = _show_merge_list(environment, asked)
     if not (yes or is_confirmed or _confirm_merge(merge_list, asked)):
         raise UserMistake("nothing was merged")
-    call_as_operator(
-        environment,
-        REQUEST_OPERATION,
-        RequestMerge(
-            item,
-            _list_shown_pulls(merge_list),
-            despite_checks,
-            releases=named,
-            offers=registrations,
-            despite_checks_of=waived,
-            listed_at=merge_list.listed_at,
-            wait_for_pins=wait_for_pins,
-            without_ci=without_ci,
-        ),
-    )
+    call_as_operator(environment, REQUEST_OPERATION, _build_request(asked, merge_list))
     print_safe_text(f"ecos goes on after Ctrl+C. `ecos merge '{merge_list.item}' --cancel` stops it.", err=True)
     with closing(sleep_guard), _prepare_jobs(environment, merge_list) as do_due_jobs:
-        final_state = _follow_merge(environment, item, sleep_guard, do_due_jobs)
+        final_state = _follow_merge(environment, asked.item, sleep_guard, do_due_jobs)
     exit_code = _report_merge_result(merge_list, final_state, _find_next_step(environment, final_state))
     offer_to_close_plan(environment, final_state, may_ask=may_ask_to_close)
     return exit_code
+
+
+def _build_request(asked: ListMerge, shown: MergeList) -> RequestMerge:
+    return RequestMerge(
+        asked.item,
+        _list_shown_pulls(shown),
+        asked.despite_checks,
+        releases=asked.releases,
+        offers=asked.offers,
+        despite_checks_of=asked.despite_checks_of,
+        listed_at=shown.listed_at,
+        wait_for_pins=asked.wait_for_pins,
+        without_ci=asked.without_ci,
+    )
 
 
 def _parse_release(word: str) -> NamedRelease:

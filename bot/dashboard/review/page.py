@@ -43,6 +43,7 @@ from bot.features.pulls.merging.pins.rehearsal_texts import (
     PinReader,
 )
 from bot.features.pulls.merging.predicting.prediction import predict_from_state
+from bot.features.pulls.merging.tools.service import JudgedListing
 from bot.record.plain import from_plain, to_plain
 from bot.state.feature_tables.merges import MergeStage
 from bot.state.feature_tables.repairs import get_right_to_ask
@@ -85,9 +86,46 @@ def _is_served(repo: RepoId, viewer: Viewer) -> bool:
 
 async def _show_review(viewer: Viewer, request: Request) -> ReviewPage:
     plan = viewer.find_item(**request.path)
-    parts = request.parts
     keeps_backticks = not request.twin  # The JSON has plain text.
-    judged = await try_fetch_listing(plan, viewer, parts)
+    judged = await try_fetch_listing(plan, viewer, request.parts)
+    review = await _describe_current_review(plan, judged, viewer, request.parts, keeps_backticks=keeps_backticks)
+    stored_heads = _list_heads(review)
+    await _fit_to_viewer(review, plan, viewer)
+    rows = {find_named_item(row.item, viewer): build_pull_row(row) for row in review.pull_requests}
+    for pull, row in rows.items():
+        await _prepare_row(row, pull, viewer)
+        await _fit_pins(row, pull, plan, viewer, keeps_backticks=keeps_backticks)
+    fetches = [(row, pull) for pull, row in rows.items() if row.may_read_code]
+    _, remarking = await asyncio.gather(
+        add_branches(fetches, plan, viewer, request),
+        describe_remarks(viewer, request, plan, [pull for _, pull in fetches]),
+    )
+    listing, _ = judged or (None, None)
+    teller = StoryTeller(viewer, request.parts, listing.comments if listing else None)
+    for pull, row in rows.items():
+        await teller.add_stories(row, pull)
+        fit_proofs(row)
+    review.pull_requests = [*rows.values()]
+    review.equal_diffs = name_equal_diffs({pull: row.head or "" for row, pull in fetches if row.diff}, viewer.audience)
+    review.verdicts = list_verdicts(rows.values())
+    is_plan = plan in viewer.audience.work.masters
+    overview = await build_overview(plan, review, rows, judged, viewer, keeps_backticks=keeps_backticks)
+    return ReviewPage(
+        **vars(review),
+        overview=overview,
+        sections=list_page_sections(review, overview, viewer.audience.state.policy.language),
+        remarking=remarking,
+        workflows=await describe_waiting_workflows(plan, viewer),
+        known_heads=sorted({*stored_heads, *_list_heads(review)}),
+        is_plan=is_plan,
+        longest=MAX_ANSWER_LENGTH,
+    )
+
+
+async def _describe_current_review(
+    plan: IssueId, judged: JudgedListing | None, viewer: Viewer, parts: BotParts, *, keeps_backticks: bool
+) -> Review:
+    """Describe the review of ``plan`` with what GitHub has said of its merge, if it was asked."""
     audience = viewer.audience
     if judged:
         listing, prediction = judged
@@ -108,9 +146,11 @@ async def _show_review(viewer: Viewer, request: Request) -> ReviewPage:
         scope = foresee_scope(plan, predict_from_state(plan, audience), audience)
         review = await load_review(plan, viewer, parts, keeps_backticks=keeps_backticks)
     review.warnings = await fit_warnings(plan, list_warnings(scope, audience), viewer)
-    rows = {find_named_item(row.item, viewer): build_pull_row(row) for row in review.pull_requests}
-    stored_heads = _list_heads(review)
-    review.pull_requests = [*rows.values()]
+    return review
+
+
+async def _fit_to_viewer(review: Review, plan: IssueId, viewer: Viewer) -> None:
+    """Take what the viewer may not see out of ``review``, and reveal hidden characters in the rest."""
     for decision in review.decisions:
         decision.agent_decision = reveal_hidden_characters(decision.agent_decision)
     review.unchanged = [await _add_question(issue, viewer) for issue in review.unchanged]
@@ -119,35 +159,6 @@ async def _show_review(viewer: Viewer, request: Request) -> ReviewPage:
         issue.agent_reason = reveal_hidden_characters(issue.agent_reason) if may_read else ""
     if review.plan_review:
         review.plan_review = await fit_plan_review(review.plan_review, plan, viewer)
-    fetches = []
-    for pull, row in rows.items():
-        await _prepare_row(row, pull, viewer)
-        await _fit_pins(row, pull, plan, viewer, keeps_backticks=keeps_backticks)
-        if row.may_read_code:
-            fetches.append((row, pull))
-    _, remarking = await asyncio.gather(
-        add_branches(fetches, plan, viewer, request),
-        describe_remarks(viewer, request, plan, [pull for _, pull in fetches]),
-    )
-    teller = StoryTeller(viewer, parts, listing.comments if judged else None)
-    for pull, row in rows.items():
-        await teller.add_stories(row, pull)
-        fit_proofs(row)
-    heads = {pull: row.head or "" for row, pull in fetches if row.diff}
-    review.equal_diffs = name_equal_diffs(heads, viewer.audience)
-    review.verdicts = list_verdicts(rows.values())
-    is_plan = plan in viewer.audience.work.masters
-    overview = await build_overview(plan, review, rows, judged, viewer, keeps_backticks=keeps_backticks)
-    return ReviewPage(
-        **vars(review),
-        overview=overview,
-        sections=list_page_sections(review, overview, audience.state.policy.language),
-        remarking=remarking,
-        workflows=await describe_waiting_workflows(plan, viewer),
-        known_heads=sorted({*stored_heads, *_list_heads(review)}),
-        is_plan=is_plan,
-        longest=MAX_ANSWER_LENGTH,
-    )
 
 
 async def _report_heads(viewer: Viewer, request: Request) -> str:

@@ -3,7 +3,7 @@
 ``sections.py`` lays it out for the terminal, the comment and the page. The functions are pure.
 """
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from functools import partial
 
 from bot.basics.vocabulary import IssueId, Language, RepoId
@@ -89,6 +89,7 @@ from bot.work.endings import get_end_reason, is_left_out
 from bot.work.plan import compute_progress, find_contained_work
 from bot.work.pulls import list_issues_worked_on
 from bot.work.reasons import TAKEN_STATUSES, ReasonKind
+from bot.work.status import WorkModel
 from bot.work.texts import render_reason
 
 
@@ -109,32 +110,17 @@ def describe_review(
     """
     prediction = prediction or predict_from_state(plan, audience)
     scope = scope or foresee_scope(plan, prediction, audience)
-    explained = explain_sequence(plan, prediction, audience, language)
-    steps = (*explained.merged, *explained.sequence.free, *explained.sequence.stopped)
-    pulls = [
-        _describe_pull(step, explained, prediction.listed, audience, language, keeps_backticks=keeps_backticks)
-        for step in steps
-    ]
-    for step, row in zip(steps, pulls, strict=True):
-        row.verdict = None if row.issues else judge_pull_without_issue(step.item, plan, audience, language)
-    heads = {step.item: find_head_commit(step.item, audience.state) for step in steps}
+    pulls = _describe_pulls(plan, prediction, audience, language, keeps_backticks=keeps_backticks)
+    heads = {pull: row.head or "" for pull, row in pulls.items()}
     warnings = list_warnings(scope, audience)
     left_out = (pull for pull in heads if pull not in prediction.listed)
     warnings += filter(None, (find_pending_change(pull, audience.state) for pull in left_out))
-    covered = {*heads}
-    covered |= {issue for pull in covered for issue in _list_issues_of_pull(pull, audience)}
     needless = describe_needless_issues(plan, audience)
-    covered.update(needless)
+    covered = {*pulls, *needless, *(issue for pull in pulls for issue in _list_issues_of_pull(pull, audience))}
     work = audience.work
-    missing = [
-        item
-        for item in find_contained_work(plan, work)
-        if work.counts_as_open(item) and item not in covered and not work.find_open_child_work_items(item)
-    ]
+    missing = _list_uncovered_work(plan, covered, work)
     finder = TurnFinder(work, live)
-    unchanged = {
-        issue: question for issue in missing if (question := find_unconfirmed_no_change(issue, audience.state))
-    }
+    unchanged = _describe_unconfirmed_issues(missing, audience)
     progress = compute_progress(plan, work)
     count = count_plan(plan, work)
     # A remark on an issue may come from a terminal, and is not for the readers of the plan's thread.
@@ -146,9 +132,9 @@ def describe_review(
         also_open=count.also_open,
         uncounted=len(progress.uncounted_tasks),
         uncounted_ticked=len(progress.ticked_uncounted_tasks),
-        pull_requests=pulls,
+        pull_requests=[*pulls.values()],
         equal_diffs=name_equal_diffs(heads, audience),
-        verdicts=list_verdicts(pulls),
+        verdicts=list_verdicts(pulls.values()),
         warnings=describe_warnings(plan, warnings, audience, language),
         wishes=describe_wishes(plan, audience, language, issues=with_remarks, keeps_backticks=keeps_backticks),
         plan_review=describe_plan_review(plan, audience, language, keeps_backticks=keeps_backticks),
@@ -156,11 +142,8 @@ def describe_review(
         reverts=describe_reverts(plan, audience, language),
         outside_users=_list_outside_users(warnings, audience, language),
         conversation=describe_conversation(plan, scope.comments, audience),
-        decisions=_list_decisions(pulls),
-        unchanged=[
-            UnchangedIssue(item=name_item(issue, audience), agent_reason=read_text(question.text, audience))
-            for issue, question in unchanged.items()
-        ],
+        decisions=_list_decisions(pulls.values()),
+        unchanged=[*unchanged.values()],
         needed_no_change=[*needless.values()],
         missing=[
             _describe_issue_without_pull(issue, audience, language, finder, keeps_backticks=keeps_backticks)
@@ -182,6 +165,36 @@ def describe_review(
             for words in audience.get_entry_texts(parent, tasks)
         ],
     )
+
+
+def _describe_pulls(
+    plan: IssueId, prediction: MergePrediction, audience: Audience, language: Language, *, keeps_backticks: bool
+) -> dict[IssueId, PullReview]:
+    """Describe the open pull requests of ``plan``, in merge order."""
+    explained = explain_sequence(plan, prediction, audience, language)
+    pulls = {}
+    for step in (*explained.merged, *explained.sequence.free, *explained.sequence.stopped):
+        row = _describe_pull(step, explained, prediction.listed, audience, language, keeps_backticks=keeps_backticks)
+        row.verdict = None if row.issues else judge_pull_without_issue(step.item, plan, audience, language)
+        pulls[step.item] = row
+    return pulls
+
+
+def _list_uncovered_work(plan: IssueId, covered: Collection[IssueId], work: WorkModel) -> list[IssueId]:
+    return [
+        item
+        for item in find_contained_work(plan, work)
+        if work.counts_as_open(item) and item not in covered and not work.find_open_child_work_items(item)
+    ]
+
+
+def _describe_unconfirmed_issues(issues: Iterable[IssueId], audience: Audience) -> dict[IssueId, UnchangedIssue]:
+    """Describe those ``issues`` that need no change, says an agent, and that nobody has confirmed."""
+    return {
+        issue: UnchangedIssue(item=name_item(issue, audience), agent_reason=read_text(question.text, audience))
+        for issue in issues
+        if (question := find_unconfirmed_no_change(issue, audience.state))
+    }
 
 
 def _is_given_up(item: IssueId, state: State) -> bool:
@@ -230,7 +243,7 @@ def _list_outside_users(warnings: Sequence[Finding], audience: Audience, languag
     return rows
 
 
-def _list_decisions(pulls: list[PullReview]) -> list[AgentDecision]:
+def _list_decisions(pulls: Iterable[PullReview]) -> list[AgentDecision]:
     """List the agents' decisions that hold for each issue."""
     rows: dict[tuple[str, str], AgentDecision] = {}
     issues = (issue for pull in pulls for issue in pull.issues)

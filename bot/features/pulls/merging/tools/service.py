@@ -205,6 +205,43 @@ def describe_merge(
     requested = _describe_request(request, reader, command) if request else ()
     is_landing = request is not None and not request.is_reported and has_unread_landing(item, state)
     is_running = bool(request and request.waiting_pulls) or is_merge_under_way(item, state) or is_landing
+    pulls = listing.build_requested_pulls(state, registrations, releases=releases, wait_for_pins=wait_for_pins)
+    pulls = add_outside_users(pulls, state, audience.can_name_repo, registrations)
+    if prediction:
+        pulls = prediction.add_announcements(pulls)
+    scope = MergeScope(
+        waive_checks(pulls, listing.pulls if despite_checks else waived), listing.observed, listing.comments
+    )
+    findings = drop_repeated_omissions(list_warnings(scope, audience), listing.left_out, audience)
+    findings = drop_repeated_failures(findings, prediction.halted if prediction else (), audience)
+    warnings = word_warnings(findings, audience, language, readable)
+    to_merge = [
+        _describe_pull_to_merge(pull, item, prediction, reader, despite_checks=despite_checks)
+        for pull in waive_checks(pulls, waived)
+    ]
+    return MergeList(
+        item=str(get_issue_ref(state, item)),
+        is_on=state.policy.merge,
+        is_laptop=bool(state.app and state.app.as_user),
+        pulls=tuple(to_merge),
+        left_out=_describe_left_out(item, listing, prediction, reader, command),
+        request=requested,
+        is_running=is_running,
+        warnings=tuple(_make_warning_row(warning, audience) for warning in warnings),
+        is_merged=listing.is_merged,
+        is_reverted=is_work_reverted(item, audience.work),
+        reverts=tuple(map(strip_markdown, render_revert_notices(item, audience, language))),
+        listed_at=audience.now or 0,
+        summary=None if is_running else summarize_merge(item, audience, reader),
+        waits_for_runner=request is not None and is_waiting_only_for_runner(request, state),
+    )
+
+
+def _describe_left_out(
+    item: IssueId, listing: MergeListing, prediction: MergePrediction | None, reader: PinReader, command: str
+) -> tuple[MergeListRow, ...]:
+    audience = reader.audience
+    language = reader.language
     conflicts = (
         {halted.pull: halted for halted in prediction.halted if halted.stage is MergeStage.CONFLICT}
         if prediction
@@ -217,60 +254,39 @@ def describe_merge(
             note = TEXTS[language].two_waits(first=note, second=explain_halt(conflict, item, audience, language))
         stage = UNREADABLE_STAGE if row.unreadable else ""
         left_out.append(_make_row(RequestedPull(row.pull, "", ""), audience, stage, note))
-    halts = {
-        halted.pull: explain_halt(halted, item, audience, language)
-        for halted in (prediction.halted if prediction else ())
-        if halted.is_notable
-    }
-    pulls = listing.build_requested_pulls(state, registrations, releases=releases, wait_for_pins=wait_for_pins)
-    pulls = add_outside_users(pulls, state, audience.can_name_repo, registrations)
-    if prediction:
-        pulls = prediction.add_announcements(pulls)
-    scope = MergeScope(
-        waive_checks(pulls, listing.pulls if despite_checks else waived), listing.observed, listing.comments
-    )
-    findings = drop_repeated_omissions(list_warnings(scope, audience), listing.left_out, audience)
-    findings = drop_repeated_failures(findings, prediction.halted if prediction else (), audience)
-    warnings = word_warnings(findings, audience, language, readable)
-    to_merge = [
-        replace(
-            _make_row(requested_pull, audience, note=halts.get(requested_pull.pull, "")),
-            tests_users=any(user.tester for user in requested_pull.outside_users),
-            checks_files=bool(requested_pull.announced_test.file_checker),
-            will_stop=prediction is not None and prediction.will_stop(requested_pull.pull),
-            is_tested_again=prediction is not None and prediction.will_test_again(requested_pull.pull),
-            pins=str(announce_pins(requested_pull, reader, despite_checks=despite_checks)),
-            pin_findings=list_pin_side_effects(requested_pull, reader),
-            may_keep_pins=may_keep_pins(requested_pull, state),
-            unawaited_checks=str(announce_unawaited_checks(requested_pull, language)),
-            method=str(announce_method(requested_pull, language)),
-            trial=digest_side_effects(requested_pull, state),
-            branch_update=str(announce_update(requested_pull, language)),
-            test=""
-            if requested_pull.despite_checks
-            else str(
-                announce_test(
-                    requested_pull.pull, requested_pull.head, requested_pull.announced_test, audience, language
-                )
-            ),
-        )
-        for requested_pull in waive_checks(pulls, waived)
-    ]
-    return MergeList(
-        item=str(get_issue_ref(state, item)),
-        is_on=state.policy.merge,
-        is_laptop=bool(state.app and state.app.as_user),
-        pulls=tuple(to_merge),
-        left_out=tuple(left_out),
-        request=requested,
-        is_running=is_running,
-        warnings=tuple(_make_warning_row(warning, audience) for warning in warnings),
-        is_merged=listing.is_merged,
-        is_reverted=is_work_reverted(item, audience.work),
-        reverts=tuple(map(strip_markdown, render_revert_notices(item, audience, language))),
-        listed_at=audience.now or 0,
-        summary=None if is_running else summarize_merge(item, audience, reader),
-        waits_for_runner=request is not None and is_waiting_only_for_runner(request, state),
+    return tuple(left_out)
+
+
+def _describe_pull_to_merge(
+    requested: RequestedPull,
+    item: IssueId,
+    prediction: MergePrediction | None,
+    reader: PinReader,
+    *,
+    despite_checks: bool,
+) -> MergeListRow:
+    """Announce what a merge of ``item`` would do with one pull request."""
+    audience = reader.audience
+    language = reader.language
+    halts = {halted.pull: halted for halted in (prediction.halted if prediction else ()) if halted.is_notable}
+    note = explain_halt(halts[requested.pull], item, audience, language) if requested.pull in halts else ""
+    test = ""
+    if not requested.despite_checks:
+        test = str(announce_test(requested.pull, requested.head, requested.announced_test, audience, language))
+    return replace(
+        _make_row(requested, audience, note=note),
+        tests_users=any(user.tester for user in requested.outside_users),
+        checks_files=bool(requested.announced_test.file_checker),
+        will_stop=prediction is not None and prediction.will_stop(requested.pull),
+        is_tested_again=prediction is not None and prediction.will_test_again(requested.pull),
+        pins=str(announce_pins(requested, reader, despite_checks=despite_checks)),
+        pin_findings=list_pin_side_effects(requested, reader),
+        may_keep_pins=may_keep_pins(requested, audience.state),
+        unawaited_checks=str(announce_unawaited_checks(requested, language)),
+        method=str(announce_method(requested, language)),
+        trial=digest_side_effects(requested, audience.state),
+        branch_update=str(announce_update(requested, language)),
+        test=test,
     )
 
 
