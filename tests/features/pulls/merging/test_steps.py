@@ -13,7 +13,7 @@ from bot.features.pulls.merging.request.candidate import WAIT_FOR_GITHUB, Announ
 from bot.features.pulls.merging.request.facts import MergeOutcome, MergeStepDue, MergeWaitChanged
 from bot.features.pulls.merging.workers.landing_worker import _is_obsolete
 from bot.features.pulls.merging.workers.worker import _add_next_move, _advance_request
-from bot.features.pulls.merging.workers.write import MergePull, _record_outcome, _record_refusal
+from bot.features.pulls.merging.workers.write import MergePull
 from bot.github.port import Call, GitHubAnswer, NoAnswer
 from bot.github.shared_reads import run_in_turn
 from bot.github.writes.task import EarlierAttempts, TimedOutcome, WriteTask
@@ -151,7 +151,7 @@ def test_merge_without_an_answer_gets_time_to_take_effect():
 
 def record(desk, action, status=200, outcome=None):
     done = SimpleNamespace(status=status, details={MergeOutcome: outcome})
-    _record_outcome(desk.state, SimpleNamespace(action=action), done, 1, NOW)
+    action.fold_done(desk.state, SimpleNamespace(action=action), done, 1, NOW)
     return MERGE_REQUESTS.of(desk.state)[SITE].pulls[0]
 
 
@@ -174,7 +174,7 @@ def test_merge_begins_the_watch_only_of_a_default_branch(is_for_side_branch):
 @pytest.mark.parametrize(("before", "after"), [("waiting", "refused"), ("merged", "merged")])
 def test_write_that_is_given_up_stops_only_a_waiting_pull_request(before, after):
     desk = CannedDesk(pin(stage=MergeStage(before)))
-    _record_refusal(desk.state, MERGE, "no", 1)
+    MERGE.fold_refusal(desk.state, "no", 1)
     assert MERGE_REQUESTS.of(desk.state)[SITE].pulls[0].stage == after
 
 
