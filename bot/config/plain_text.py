@@ -47,6 +47,9 @@ def decode_text(data: bytes) -> str:
     if encoding.name != "utf-8" and _UTF8_TAIL.search(data):
         raise _build_not_text_error(data, text)
     text = _CARRIAGE_RETURN_LINE_END.sub("\n", text.rstrip(_TRAILING_PADDING))
+    if data.count(b"\0") == 1 and "\0" in text:  # A line in UTF-16 has several.
+        line = text.count("\n", 0, text.index("\0")) + 1
+        raise NotTextError(f"line {line} has a NUL character: it is no text file, or damaged", line)
     if "\0" in text:
         raise _build_not_text_error(data, text.partition("\0")[0])
     return text

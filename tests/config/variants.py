@@ -23,7 +23,7 @@ EQUIVALENT_ENCODINGS: dict[str, TextEncoder] = {
 
 REJECTED_ENCODINGS: dict[str, tuple[TextEncoder, str]] = {
     "Windows-1252": (lambda text: text.encode("cp1252"), "is not in UTF-8"),
-    "NUL inside": (lambda text: f"{text[:9]}\0{text[9:]}".encode(), "save the file as UTF-8"),
+    "NUL inside": (lambda text: f"{text[:9]}\0{text[9:]}".encode(), "has a NUL character"),
     "half a character": (lambda text: text.encode("utf-16")[:-1], "or the file is damaged"),
     "UTF-8 appended to UTF-16": (lambda text: text.encode("utf-16") + b"# my note\n", "UTF-8 and UTF-16 are mixed"),
 }
