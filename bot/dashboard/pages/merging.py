@@ -31,14 +31,9 @@ from bot.features.pulls.merging.request.arguments import (
 )
 from bot.features.pulls.merging.request.check_waivers import Waivers
 from bot.features.pulls.merging.request.selection import find_parts
+from bot.features.pulls.merging.tools.description import describe_merge
 from bot.features.pulls.merging.tools.pacing import choose_sender
-from bot.features.pulls.merging.tools.service import (
-    ListOutdated,
-    cancel_merge,
-    describe_merge,
-    fetch_judged_listing,
-    request_merge,
-)
+from bot.features.pulls.merging.tools.service import ListOutdated, cancel_merge, fetch_judged_listing, request_merge
 from bot.record.merge_tests import are_all_agents_wrapped
 from bot.record.proof import clean_record
 from bot.state.feature_tables.merge_tests import MERGE_TEST_REGISTRATIONS

@@ -9,7 +9,8 @@ from bot.features.pulls.merging.findings.listing import foresee_scope, list_warn
 from bot.features.pulls.merging.predicting.listing import fetch_merge_listing
 from bot.features.pulls.merging.predicting.prediction import fetch_prediction
 from bot.features.pulls.merging.predicting.reading_ahead import read_ahead_for_listing
-from bot.features.pulls.merging.tools.service import describe_merge, fetch_judged_listing
+from bot.features.pulls.merging.tools.description import describe_merge
+from bot.features.pulls.merging.tools.service import fetch_judged_listing
 from bot.github.files.comparison import MAX_COMPARISON_FILES
 from bot.github.shared_reads import SharedReads, run_in_turn
 from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, BranchInspection

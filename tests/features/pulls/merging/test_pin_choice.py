@@ -14,7 +14,8 @@ from bot.features.pulls.merging.predicting.listing import fetch_merge_listing
 from bot.features.pulls.merging.request.arguments import RequestMerge, ShownPull
 from bot.features.pulls.merging.request.check_waivers import format_command_without_ci
 from bot.features.pulls.merging.request.pin_choice import decide_pins
-from bot.features.pulls.merging.tools.service import ListOutdated, describe_merge, request_merge
+from bot.features.pulls.merging.tools.description import describe_merge
+from bot.features.pulls.merging.tools.service import ListOutdated, request_merge
 from bot.lab.sandbox import acts
 from bot.record.fact import RepositoryObserved
 from bot.state.feature_tables.merges import MERGE_REQUESTS

@@ -14,7 +14,7 @@ from bot.features.pulls.merging.pins.rehearsal_texts import PinReader, list_pin_
 from bot.features.pulls.merging.predicting.listing import MergeListing
 from bot.features.pulls.merging.replies import MergeAccepted, MergeFinished
 from bot.features.pulls.merging.request.pin_choice import decide_pins
-from bot.features.pulls.merging.tools.service import describe_merge
+from bot.features.pulls.merging.tools.description import describe_merge
 from bot.record.fact import RepositoryObserved
 from bot.record.pins import KeptPin, PackageChange, PinRehearsal
 from bot.record.plain import to_plain
