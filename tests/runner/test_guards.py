@@ -258,6 +258,6 @@ async def test_runner_warns_at_startup_if_the_dollar_limit_cannot_be_enforced(ma
 
 
 async def test_attempt_without_money_starts_no_agent(machine: RunnerMachine) -> None:
-    job = structs.replace((await machine.claim_issue("true")).job, dollars_left=0)
+    job = structs.replace((await machine.claim_issue("true")).spec, dollars_left=0)
     attempt = AttemptExecutor(machine.parts, 1, job, lambda _: None)
     assert (await attempt.run()).detail == "its money is used up"

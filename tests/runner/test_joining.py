@@ -103,7 +103,7 @@ async def test_agent_token_cannot_switch_a_plan_from_joint_to_separate_runs(mach
     apart = runs.Together("shop/api#3", together=False)
     with pytest.raises(Misconfigured, match="this needs"):
         await machine.parts.bot.call(TOGETHER, apart, token)
-    assert (await machine.claim_issue("true")).job.joint
+    assert (await machine.claim_issue("true")).spec.joint
 
 
 @pytest.mark.long

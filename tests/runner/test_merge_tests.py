@@ -192,7 +192,7 @@ async def test_runner_tests_no_fork_and_no_other_head_and_an_issues_token_report
         await run_job(session)
     assert morning.kit.count_test_runs() == 0
 
-    token = (await morning.machine.claim_issue("true")).job.issue_token
+    token = (await morning.machine.claim_issue("true")).spec.issue_token
     for operation, request in ((TAKE_JOB, TakeJob(runner="agent")), (REPORT_JOB, ReportJob(lease="any"))):
         with pytest.raises((Misconfigured, UserMistake), match="token"):
             await parts.bot.call(operation, request, token)

@@ -75,7 +75,7 @@ async def test_approved_work_is_pushed_without_an_agent_or_a_further_attempt(mac
 
 
 async def test_missing_scope_or_diff_that_cannot_be_shown_leaves_the_push_to_a_person(machine):
-    job = (await machine.claim_issue(AGENT)).job
+    job = (await machine.claim_issue(AGENT)).spec
 
     async def find_ending(diff, paths=(ACTION, CI)):
         return (await keep_workflows(machine.parts, job, WorkflowsUnapproved("", diff, paths))).ending
