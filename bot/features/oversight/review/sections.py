@@ -227,7 +227,7 @@ class _Layout:
 
     def _list_wishes(self) -> Iterator[Row]:
         for wish in self._review.wishes if self._may_read_code(self._review.item) else ():
-            quotes = [Quote(wish.text)]
+            quotes = [Quote(wish.text)] if wish.text else []
             if wish.planner_reply:
                 quotes.append(Quote(wish.planner_reply, is_by_model=True, speaker=_to_words(self._say.the_planner())))
             label = self._say.wish_by(login=wish.by, is_operator=wish.by == OPERATOR_LOGIN)

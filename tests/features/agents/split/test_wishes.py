@@ -4,12 +4,12 @@ from copy import replace
 
 import pytest
 
-from bot.basics.vocabulary import Permission
+from bot.basics.vocabulary import Permission, RepoName, Visibility
 from bot.cli.client.ledger import LedgerView
 from bot.crews.port import Finished, Step
 from bot.crews.proposal import Proposal, ProposedIssue
 from bot.features.agents.split.by_agent.planning import AgentPlanning
-from bot.features.agents.split.wishes import watcher
+from bot.features.agents.split.wishes import texts, watcher
 from bot.features.agents.split.wishes.texts import describe_wishes
 from bot.features.oversight.awareness.stage.usage import sum_plan_usage
 from bot.features.plans.drafts.table import OPEN_DRAFTS
@@ -315,6 +315,36 @@ def test_wish_from_the_terminal_is_not_quoted_on_a_public_plan():
     audience = LedgerView(world.history, world.state).build_audience()
     [row] = describe_wishes(world.get_item_id(world.plan), audience, audience.language)
     assert row.by == "operator", "the login on the machine is not shown"
+
+
+@pytest.mark.guard
+def test_review_in_a_public_thread_says_what_became_of_a_wish_without_quoting_it():
+    world = WishHarness((), done=1)
+    world.answers.append(answer(reply="It does so already."))
+    world.run_terminal_command("repair", f"gerivdb/{world.plan}", "As for our client Orsay")
+    world.tell("/ecos track")
+
+    for text in (world.tell("/ecos plan"), world.list_roll_up_texts(world.plan)[-1]):
+        assert ("A wish of" in text, "Orsay" in text) == (True, False)
+
+
+@pytest.mark.guard
+def test_planners_reply_is_for_the_readers_of_the_thread_and_not_those_of_the_plan(monkeypatch):
+    world = WishHarness(done=0)
+    world.wish(answer(reply="It does so already."))
+    plan, other = map(world.get_item_id, (world.plan, world.names[1]))
+    [wish] = list_wishes(plan, world.state)
+    monkeypatch.setattr(texts, "list_wishes", lambda *_: [replace(wish, sources=(plan.repo,))])
+    audience = LedgerView(world.history, world.state).build_audience()
+
+    def read_reply(readers):
+        [row] = describe_wishes(plan, readers.move_to_repo(other.repo), audience.language)
+        return row.planner_reply
+
+    assert read_reply(audience) == "It does so already."
+    world.act(acts.ChangeVisibility("anna", RepoName("gerivdb", API), Visibility.PRIVATE))
+    world.settle()
+    assert read_reply(LedgerView(world.history, world.state).build_audience()) == ""
 
 
 @pytest.mark.slow

@@ -35,10 +35,9 @@ class WishReported(Message):
 
     def render(self, audience: Audience) -> str:
         wish = self.wish
-        # The wish may be from a terminal, or from a private thread.
-        is_public = audience.where is not None and audience.where.visibility is Visibility.PUBLIC
+        words = read_span(wish.words, audience.words) if _may_quote_wishes(audience) else ""
         return TEXTS[audience.language].report(
-            words="" if is_public else to_plain_line(read_span(wish.words, audience.words), MAX_QUOTED_CHARS),
+            words=to_plain_line(words, MAX_QUOTED_CHARS),
             outcome=_render_outcome(wish, audience, audience.language),
             lines=read_planner_reply(wish, self.item.repo, audience.state, audience.words).splitlines(),
         )
@@ -49,6 +48,7 @@ class WishRow(Record, kw_only=True):
 
     by: str
     text: str
+    """It is empty for a public thread."""
     stage: str
     outcome: str
     """What became of it, in ecos's words."""
@@ -68,17 +68,23 @@ def describe_wishes(
     wishes = [*list_wishes(plan, audience.state)]
     for issue in sorted({*issues} - {plan}):
         wishes += list_early_remarks(issue, audience.state) if audience.can_see_item(issue) else ()
+    readers = audience.where.id if audience.where else plan.repo
     return [
         WishRow(
             by=DASHBOARD_OPERATOR.login if wish.by.id == OPERATOR else wish.by.login,
-            text=words,
+            text=words if _may_quote_wishes(audience) else "",
             stage=wish.stage.value,
             outcome=strip_markdown(_render_outcome(wish, audience, language), keeps_backticks=keeps_backticks),
-            planner_reply=read_planner_reply(wish, plan.repo, audience.state, audience.words),
+            planner_reply=read_planner_reply(wish, readers, audience.state, audience.words),
         )
         for wish in sorted(wishes, key=lambda wish: wish.at)
         if (words := read_span(wish.words, audience.words))
     ]
+
+
+def _may_quote_wishes(audience: Audience) -> bool:
+    """Return whether the readers are not the public. A wish may be from a terminal, or from a private thread."""
+    return audience.where is None or audience.where.visibility is not Visibility.PUBLIC
 
 
 def _render_outcome(wish: Wish, audience: Audience, language: Language) -> Markdown:
