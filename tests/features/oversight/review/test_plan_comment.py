@@ -7,9 +7,11 @@ import pytest
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import HOUR, Language, RepoName, Visibility
+from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
 from bot.features.oversight.awareness.stage.position import PlanCondition, PlanPosition, StageCounts
+from bot.features.oversight.review.builder import describe_review
 from bot.features.oversight.review.plan_comment import watcher
-from bot.features.oversight.review.plan_comment.opening import render_stored_opening
+from bot.features.oversight.review.plan_comment.opening import render_stored_opening, summarize_doubts
 from bot.github.limits import MINUTE
 from bot.lab.sandbox import acts
 from bot.record.proof import ReviewObjection
@@ -85,6 +87,23 @@ def test_review_shows_delivered_work_that_the_description_does_not_name():
     review = harness.read_opening()
     assert "1 issue is worth" in review
     assert "test_vat" in review
+
+
+@pytest.mark.slow
+def test_doubt_about_other_work_in_the_order_is_shown_but_neither_counted_nor_offered_for_dropping():
+    harness = ThreadHarness()
+    harness.finish_work()
+    calm, doubtful = harness.pulls[CALM.repo], harness.pulls[WEB]
+    harness.comment_and_settle("anna", doubtful, f"/ecos link {calm} as depends-on")
+
+    def count_doubts(name):
+        item, audience = harness.get_item_id(name), view(harness)
+        return summarize_doubts(item, describe_review(item, audience, Language.ENGLISH, NO_LIVE_FACTS), audience)
+
+    reply = harness.say(f"/ecos plan {calm}")
+
+    assert ["worth a look" in count_doubts(name) for name in (calm, doubtful)] == [False, True]
+    assert ("test_vat" in reply, "/ecos drop" in reply) == (True, False)
 
 
 @pytest.mark.slow

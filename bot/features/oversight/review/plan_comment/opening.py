@@ -28,6 +28,7 @@ from bot.features.pulls.merging.findings.listing import MergeScope, foresee_scop
 from bot.features.pulls.merging.harms import find_harmful_landings, is_visible
 from bot.features.pulls.merging.predicting.prediction import predict_from_state
 from bot.features.pulls.merging.replies import MergeAccepted, foresee_halts, render_merge_list, say_how_to_close
+from bot.features.pulls.merging.request.selection import find_open_pulls
 from bot.features.pulls.merging.texts import TEXTS as MERGE_TEXTS
 from bot.features.pulls.merging.texts import describe_harm, describe_stage
 from bot.features.pulls.merging.thread_lists import render_remarks_once
@@ -169,16 +170,20 @@ def _render_early_warnings(plan: IssueId, outlook: PlanOutlook, audience: Audien
 
 
 def summarize_doubts(item: IssueId, review: Review, audience: Audience) -> Markdown:
-    """Return the sentences that count what deserves a look in the ``review`` of ``item``."""
+    """Return the sentences that count what deserves a look in the work on ``item``."""
+    # A review also has the other pull requests of the merge order.
+    own_urls = {audience.format_item_url(pull) for pull in find_open_pulls(item, audience)}
+    verdicts = [row for row in review.verdicts if row.pull_request.url in own_urls and row.item not in review.dropped]
+    results = [row.verdict.result for row in verdicts]
     report = review.plan_review
     stored = PLAN_REVIEWS.of(audience.state).get(item)
     return TEXTS[audience.language].doubts(
-        doubtful=len(review.select_verdicts(Verdict.WORTH_A_LOOK)),
-        unchecked=len(review.select_verdicts(Verdict.NOT_CHECKED)),
+        doubtful=results.count(Verdict.WORTH_A_LOOK),
+        unchecked=results.count(Verdict.NOT_CHECKED),
         has_findings=bool(report and report.findings),
         is_outdated=bool(report and report.is_outdated),
         is_under_review=bool(stored and stored.stage is PlanReviewStage.RUNNING),
-        is_pull=len(review.verdicts) == 1 and review.verdicts[0].item == review.verdicts[0].pull_request,
+        is_pull=len(verdicts) == 1 and verdicts[0].item == verdicts[0].pull_request,
     )
 
 

@@ -10,6 +10,7 @@ from bot.basics.vocabulary import IssueId
 from bot.features.oversight.review.data import NamedItem, Review
 from bot.features.oversight.review.section_rows import Quote, Row
 from bot.features.oversight.review.sections import Section, SectionKind, list_sections
+from bot.features.pulls.merging.request.selection import find_open_pulls
 from bot.findings.markdown import render_reasons, render_remarks
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import render_item_names, take_rows_that_fit
@@ -54,7 +55,7 @@ def render_sections(review: Review, audience: Audience) -> Iterator[str]:
             text = renderer.render_section(section, remaining_chars)
             remaining_chars -= len(text)
             yield text
-            yield renderer.render_commands(section)
+            yield renderer.render_commands(section, review.item)
 
 
 class _SectionRenderer:
@@ -83,15 +84,16 @@ class _SectionRenderer:
         rows = [self._render_row(head, row, room) for head, row in zip(heads, section.rows, strict=True)]
         return render_list(title, rows, self._audience, max_chars)
 
-    def render_commands(self, section: Section) -> str:
-        """Say what a reader can comment about ``section``, if anything."""
+    def render_commands(self, section: Section, reviewed: NamedItem) -> str:
+        """Say what a reader can comment about ``section`` of the review of ``reviewed``, if anything."""
         if section.kind is SectionKind.PLAN_REVIEW and section.rows:
             return self._say.plan_remedy()
         if section.kind is not SectionKind.WORTH_A_LOOK:
             return ""
         subject = section.rows[0].subjects[0]
         pull = self._find_id(subject.pull_request or subject.item)
-        can_drop = not is_persons_pull(pull, self._audience.state)
+        is_own_work = pull in find_open_pulls(self._find_id(reviewed), self._audience)
+        can_drop = is_own_work and not is_persons_pull(pull, self._audience.state)
         name = str(self._audience.render_short_name(self._find_id(subject.item) if can_drop else pull))
         return self._say.remedies(name=name, is_one=len(section.rows) == 1, can_drop=can_drop)
 
