@@ -80,7 +80,7 @@ async def build_overview(
         next_step=describe_step(step, audience, state.policy.language),
         may_repair=await viewer.has_permission(get_right_to_ask(step.item, state), step.item.repo),
         headline=describe_position(plan, position, audience, state.policy.language).headline if position else "",
-        verdict_groups=group_verdicts(row for row in review.verdicts if row.item not in review.dropped),
+        verdict_groups=group_verdicts(review.list_kept_verdicts()),
         finished=[item for item in done if item not in needless],
         work_usage=work_usage,
         review_usage=review_usage,

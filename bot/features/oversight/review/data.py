@@ -13,7 +13,7 @@ from bot.features.agents.runs.turns.texts import TurnDescription
 from bot.features.agents.split.wishes.texts import WishRow
 from bot.features.pulls.merging.request.arguments import CheckSummary, PinSideEffect
 from bot.findings.command_results import CommandResults
-from bot.findings.kinds import FindingKind, Verdict
+from bot.findings.kinds import FindingKind
 from bot.findings.remark import Remark
 from bot.findings.wording import WordedVerdict
 from bot.record.pins import PackageChange
@@ -319,9 +319,9 @@ class Review:
     """Phrases that name the repositories without which a batch goes on, and say why."""
     lines_without_issue: list[str]
 
-    def select_verdicts(self, result: Verdict) -> list[VerdictRow]:
-        """Return the verdicts with this ``result``, except those on dropped work."""
-        return [row for row in self.verdicts if row.verdict.result is result and row.item not in self.dropped]
+    def list_kept_verdicts(self) -> list[VerdictRow]:
+        """List the verdicts, except those on dropped work."""
+        return [row for row in self.verdicts if row.item not in self.dropped]
 
     def has_own_section(self, warning: ReviewWarning) -> bool:
         """Return whether ``warning`` is about one of the unanswered comments, or an issue without a pull request."""

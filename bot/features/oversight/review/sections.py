@@ -141,7 +141,7 @@ class _Layout:
         )
 
     def _list_verdicts(self, result: Verdict) -> Iterator[Row]:
-        return map(_build_verdict_row, self._review.select_verdicts(result))
+        return (_build_verdict_row(row) for row in self._review.list_kept_verdicts() if row.verdict.result is result)
 
     def _list_warnings(self) -> Iterator[Row]:
         answers = self._review.conversation.answered_unchanged

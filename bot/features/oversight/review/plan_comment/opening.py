@@ -173,7 +173,7 @@ def summarize_doubts(item: IssueId, review: Review, audience: Audience) -> Markd
     """Return the sentences that count what deserves a look in the work on ``item``."""
     # A review also has the other pull requests of the merge order.
     own_urls = {audience.format_item_url(pull) for pull in find_open_pulls(item, audience)}
-    verdicts = [row for row in review.verdicts if row.pull_request.url in own_urls and row.item not in review.dropped]
+    verdicts = [row for row in review.list_kept_verdicts() if row.pull_request.url in own_urls]
     results = [row.verdict.result for row in verdicts]
     report = review.plan_review
     stored = PLAN_REVIEWS.of(audience.state).get(item)
