@@ -350,6 +350,8 @@ class Beat(Arguments, frozen=True, omit_defaults=True):
     """What the attempt's program is doing now, if one runs."""
     fingerprint_offset: Annotated[int, Meta(ge=0)] = 0
     """Where ``fingerprints`` belong among those of the attempt. A page that is not full is the last."""
+    estimated_dollars: Amount | None = None
+    """The total to charge if the agent's present run, which is not its first, never reports a cost."""
 
 
 class BeatResult(Struct, frozen=True, kw_only=True):

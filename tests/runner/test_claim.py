@@ -129,6 +129,35 @@ async def test_mend_without_a_cost_is_estimated_from_the_first_run_up_to_its_all
     assert f"assumes ${dollars - first:.2f}" in harness.events[-1].detail
 
 
+@pytest.mark.guard
+@pytest.mark.parametrize(("of_mend", "told"), [(None, (None, 4)), (0.5, (1.5, None))])
+async def test_heartbeat_has_an_estimate_until_the_mend_reports_its_cost(harness, of_mend, told):
+    harness.answers.append(BeatResult())
+    claim = harness.claim(dollars_left=4)
+    run_agent(claim, 10, 1)
+    mend = claim.begin_mending(LaunchSpec(harness.parts.profile, "acme/api", *[Path()] * 4, {}))
+    claim.progress.most_dollars = mend.dollars
+    run_agent(claim, 25, of_mend)
+
+    await claim.ensure_still_valid()
+
+    (beat,) = harness.requests
+    assert (beat.dollars, beat.estimated_dollars) == told
+
+
+@pytest.mark.guard
+@pytest.mark.parametrize(("before", "allowance", "estimate"), [(1, 4, 5), (0, 4, None), (1, None, None)])
+async def test_resumed_agent_without_a_cost_is_estimated_at_its_allowance(harness, before, allowance, estimate):
+    harness.answers.append(BeatResult())
+    claim = harness.claim(seconds=20, dollars=before)
+    claim.progress.most_dollars = allowance
+    run_agent(claim, 3, None)
+
+    await claim.ensure_still_valid()
+
+    assert harness.requests[0].estimated_dollars == estimate
+
+
 @pytest.mark.parametrize(
     ("dollars", "answer", "limits", "may_run_again"),
     [

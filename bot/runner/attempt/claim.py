@@ -122,6 +122,19 @@ class AttemptClaim:
         return spent + (self._dollars_before or 0) + (self.probe_progress.dollars or 0)
 
     @property
+    def _estimated_dollars(self) -> float | None:
+        """The cost of the attempt with an estimate for a later run that has reported none, or None without such a run.
+
+        For a first run, the bot assumes the allowance by itself.
+        """
+        allowance = self.progress.most_dollars
+        if self.dollars_spent is not None or not allowance:
+            return None
+        if self.activity == _MENDING:
+            return (self._dollars_before or 0) + self._estimate_cost_of_mend()
+        return self._dollars_before + allowance if self._dollars_before else None
+
+    @property
     def has_allowance(self) -> bool:
         """Whether the attempt got time and money for an agent. Without, it may only publish finished work."""
         return 0 not in (self.spec.seconds_left, self.spec.dollars_left)
@@ -290,6 +303,7 @@ class AttemptClaim:
             token=self.spec.token,
             seconds=self.seconds_used,
             dollars=self.dollars_spent or None,
+            estimated_dollars=self._estimated_dollars,
             output=self.transcript.tail,
             fingerprints=self._fingerprints.first_page,
             text_digest=text_digest,
@@ -361,10 +375,7 @@ class AttemptClaim:
         return replace(launch_spec, minutes=minutes, dollars=self._dollars_left)
 
     def end_mending(self) -> None:
-        """Charge an estimate for a mend that reported no cost.
-
-        The bot cannot do that, since it takes the cost of the first run for that of the attempt.
-        """
+        """Take the estimate for the cost of a mend that has reported none."""
         if self._has_agent_started and self.progress.dollars is None and (estimate := self._estimate_cost_of_mend()):
             self.progress.dollars = estimate
             detail = f"The mend of {self.spec.item} reported no cost, so ecos assumes ${estimate:.2f}"
@@ -376,7 +387,7 @@ class AttemptClaim:
 
     def _save_progress(self) -> None:
         dollars = None if self.stage == "agent" and not self._has_agent_started else self.dollars_spent
-        if dollars is None and self.activity == _MENDING and self.progress.most_dollars:
-            dollars = (self._dollars_before or 0) + self._estimate_cost_of_mend()
+        if dollars is None and self.activity == _MENDING:
+            dollars = self._estimated_dollars
         saved = replace(self._files.read_saved_attempt(), token=self.spec.token, stage=self.stage)
         self._files.save_attempt(replace(saved, seconds=self.seconds_used, dollars=dollars))

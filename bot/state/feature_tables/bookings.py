@@ -103,7 +103,7 @@ class JobBooking(Record):
     """The plan that the agent splits into issues."""
 
 
-class AttemptBooking(Record):
+class AttemptBooking(Record, omit_defaults=True):  # each logged heartbeat has one
     """A running attempt as it is booked on its profile's account.
 
     ``seen``, ``time``, ``cost``, ``most_time`` and ``most_cost`` are as in ``Booking``, but each heartbeat computes
@@ -131,6 +131,11 @@ class AttemptBooking(Record):
     shares_pull: bool = False
     """Whether the attempt joins a pull request that is open, or that another attempt will open."""
     review: Booking | None = None
+    estimated_cost: int | None = None
+    """The runner's estimate of the whole cost, while a later run of the agent has reported none.
+
+    It is kept apart from ``cost``, which never shrinks, and from which the agent learns what it has left.
+    """
 
     @property
     def largest_allowance(self) -> int | None:

@@ -78,7 +78,7 @@ class StartCalled(FeatureInbound):
 
 
 @kind("beat-called")
-class BeatCalled(FeatureInbound):
+class BeatCalled(FeatureInbound, omit_defaults=True):
     """A runner's heartbeat: the attempt with ``token`` still runs, and has used this time and cost so far."""
 
     item: IssueId
@@ -88,6 +88,7 @@ class BeatCalled(FeatureInbound):
     cost: int | None
     digest: str | None = None
     """The digest of a new access token for the agent. It is set when a runner resumes the attempt."""
+    estimated_cost: int | None = None
 
     def describe(self, log: LogFormatter) -> str:
         return f"a runner of {self.profile} still works on {log.format_item(self.item)}"

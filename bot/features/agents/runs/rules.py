@@ -208,6 +208,7 @@ def apply_heartbeat(call: BeatCalled, booking: AttemptBooking, state: State, now
     return replace(
         apply_report(booking, call.time, call.cost, now),
         digest=call.digest or booking.digest,
+        estimated_cost=call.estimated_cost,
         most_time=most_time,
         most_cost=most_cost,
         earlier_cost=booking.largest_allowance,

@@ -18,12 +18,13 @@ from bot.features.agents.runs.service.units import (
 from bot.features.agents.runs.watcher import STARTUP_GRACE_PERIOD, LostLeaseWatcher, build_vanished_end_call
 from bot.github.port import GitHubAnswer
 from bot.record.clients import AgentAttemptEnding
-from bot.runner_api.reviews import ReportReview
-from bot.runner_api.runs import ProfileLimits
+from bot.runner_api.reviews import BeginReview, ReportReview
+from bot.runner_api.runs import Beat, ProfileLimits
 from bot.state.feature_tables.accounts import ProfilePause
 from bot.state.feature_tables.bookings import Booking
 from bot.state.feature_tables.claims import CLAIMS, Claim, ClaimStage
 from tests.api.caller_harness import AccessHarness, RecordingCalls, build_agent_rows
+from tests.features.agents.runs import run_harness
 from tests.features.agents.runs.booking_harness import (
     LASTING,
     PROFILE,
@@ -81,6 +82,8 @@ def test_overdrawn_limit_and_a_limit_of_zero_leave_nothing(limit, used, left):
         ({}, {"most_time": 200}, True),
         ({"time": 0}, {}, True),
         ({"cost": None}, {"cost": 0}, True),
+        ({}, {"estimated_cost": 20}, True),
+        ({"estimated_cost": 20}, {}, True),
     ],
 )
 def test_heartbeat_is_logged_if_a_lost_runner_would_else_be_charged_wrongly(old, new, is_logged):
@@ -150,6 +153,67 @@ def test_runner_keeps_to_its_own_dollars_and_the_operators_slots_and_pays_for_a_
 
     answer = harness.beat(job, 60, 2)
     assert (answer.stop, round(answer.seconds_left)) == (AgentAttemptEnding.LIMIT, 530)
+
+
+def start_silent_mend(estimated_dollars=2):
+    """Return a harness and an attempt with $5, whose first run has cost $1 and whose mend has reported no cost."""
+    harness = RunHarness()
+    harness.limits = ProfileLimits(dollars=5)
+    job = harness.job()
+    harness.beat(job, 10, 1)
+    answer = harness.ask(Beat(run_harness.PROFILE, job.token, 11, estimated_dollars=estimated_dollars))
+    assert (answer.stop, answer.dollars_left) == (None, 4)
+    return harness, job
+
+
+def lose_runner_and_get_charge(harness):
+    harness.wait(2 * LASTING)
+    (run,) = harness.listing().runs
+    return run.dollars
+
+
+@pytest.mark.guard
+@pytest.mark.parametrize(("estimated_dollars", "charged"), [(2, 2), (0.5, 1), (9, 5)])
+def test_runner_that_is_lost_during_a_mend_is_charged_its_estimate_within_the_allowance(estimated_dollars, charged):
+    harness, _ = start_silent_mend(estimated_dollars)
+    assert lose_runner_and_get_charge(harness) == charged
+
+
+@pytest.mark.guard
+@pytest.mark.parametrize("told_by", ["heartbeat", "end", "late end"])
+def test_cost_of_a_mend_replaces_its_estimate(told_by):
+    harness, job = start_silent_mend()
+    if told_by == "late end":
+        assert lose_runner_and_get_charge(harness) == 2
+    if told_by == "heartbeat":
+        harness.beat(job, 12, 1.125)
+    else:
+        harness.end(job, AgentAttemptEnding.CRASHED, seconds=12, dollars=1.125)
+
+    assert lose_runner_and_get_charge(harness) == 1.125
+
+
+@pytest.mark.guard
+@pytest.mark.parametrize(("ending", "assumed"), [("crashed", 2), ("quota", 0)])
+def test_later_run_that_ends_without_a_cost_is_charged_its_estimate_unless_it_reached_no_model(ending, assumed):
+    harness, job = start_silent_mend()
+    assert harness.end(job, AgentAttemptEnding(ending), seconds=12).assumed_dollars == assumed
+    assert harness.listing().runs[0].dollars == (assumed or 1)
+
+
+@pytest.mark.guard
+def test_review_gets_no_money_that_a_later_run_may_have_spent():
+    harness, job = start_silent_mend()
+    profile = run_harness.PROFILE
+    request = BeginReview(profile, job.token, "first", profile, harness.limits, seconds=12, dollars=None)
+    assert harness.ask(request).dollars == (5 - 2) / 2
+
+
+@pytest.mark.guard
+def test_runner_that_resumes_after_a_mend_without_a_cost_starts_from_the_estimate():
+    harness, _ = start_silent_mend()
+    resumed = harness.job()
+    assert (resumed.resumed, resumed.dollars, resumed.dollars_left) == (True, 2, 3)
 
 
 @pytest.mark.parametrize(("branch", "ending"), [("ecos/1-work", "pull-request"), ("annas-work", "vanished")])

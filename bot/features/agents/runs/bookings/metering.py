@@ -22,6 +22,8 @@ def apply_report[Booked: (Booking, AttemptBooking)](
     # A restarted runner may not know what its attempt has cost. The cost of a review or a job has estimates for the
     # runs of its agent that have not ended, and so may shrink.
     if isinstance(booking, AttemptBooking):
+        if cost is not None:
+            booking = replace(booking, estimated_cost=None)
         cost = pick_larger_cost(cost, booking.cost)
     return replace(booking, seen=seen, time=max(time, booking.time), cost=cost)
 
@@ -48,7 +50,14 @@ def _is_cost_news(booking: AnyBooking, cost: int | None) -> bool:
 
 def assume_cost(booking: AnyBooking) -> int:
     """Return what a running agent has cost. One that reports nothing may have spent its allowance."""
-    return (booking.largest_allowance or 0) if booking.cost is None else booking.cost
+    allowance = booking.largest_allowance or 0
+    if estimate := _get_estimate(booking):
+        return max(booking.cost or 0, min(estimate, allowance))
+    return allowance if booking.cost is None else booking.cost
+
+
+def _get_estimate(booking: AnyBooking) -> int | None:
+    return booking.estimated_cost if isinstance(booking, AttemptBooking) else None
 
 
 def compute_reservation(booking: AnyBooking, for_review: Usage = Usage()) -> Usage:
@@ -76,8 +85,10 @@ def estimate_lost_time(booking: AnyBooking, now: Instant) -> int:
 def compute_charge(profile: str, booking: AnyBooking, *, has_reached_model: bool = True) -> Charge:
     """Return what ``profile`` is charged if its agent ends now.
 
-    An agent that ran and reported no cost is charged its allowance, unless it is known to have reached no model.
+    An agent that ran and reported no cost is charged what ``assume_cost`` says, unless it is known to have reached no
+    model.
     """
-    if booking.cost is None and booking.time and has_reached_model and booking.largest_allowance is not None:
-        return Charge(profile, booking.time, booking.largest_allowance, estimated=True)
+    is_cost_unknown = booking.cost is None or _get_estimate(booking)
+    if is_cost_unknown and booking.time and has_reached_model and booking.largest_allowance is not None:
+        return Charge(profile, booking.time, assume_cost(booking), estimated=True)
     return Charge(profile, booking.time, booking.cost)

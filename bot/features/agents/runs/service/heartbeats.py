@@ -59,9 +59,15 @@ class HeartbeatHandler:
         caller = await build_agent_caller(caller, params.profile)
         token = Index(params.token)
         profile = caller.holder.agent
-        time = round(params.seconds * 1000)
         if booking := find_booking(profile, token, caller.state):
-            call = BeatCalled(booking.item, profile, token, time, convert_dollars_to_cost(params.dollars))
+            call = BeatCalled(
+                item=booking.item,
+                profile=profile,
+                token=token,
+                time=round(params.seconds * 1000),
+                cost=convert_dollars_to_cost(params.dollars),
+                estimated_cost=convert_dollars_to_cost(params.estimated_dollars),
+            )
             new_booking = await self._record_use(caller, call, booking, params)
             if params.pushing:
                 await self._record_push(caller, booking, params.pushing, params)
@@ -140,11 +146,12 @@ class HeartbeatHandler:
 def _should_log_heartbeat(old: AttemptBooking, new: AttemptBooking) -> bool:
     """Return whether a heartbeat must be written to the log.
 
-    It must if it is needed to renew the claim, if the allowance has changed, or if a runner that is killed would
-    otherwise be charged too little.
+    It must if it is needed to renew the claim, if the allowance or the estimate has changed, or if a runner that is
+    killed would otherwise be charged too little.
     """
     return (
         not 0 <= new.seen - old.seen < compute_log_interval(old)
         or (new.most_time, new.most_cost) != (old.most_time, old.most_cost)
+        or new.estimated_cost != old.estimated_cost
         or is_worth_logging(old, new.time, new.cost)
     )

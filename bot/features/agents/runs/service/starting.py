@@ -12,7 +12,7 @@ from bot.basics.vocabulary import Duration, IssueId
 from bot.features.agents.claims.inbounds import WorkCalled, WorkCallVerb
 from bot.features.agents.claims.rules import find_status_refusal
 from bot.features.agents.runs.bookings.limits import build_budget, is_requested_despite_failing_base
-from bot.features.agents.runs.bookings.metering import estimate_lost_time
+from bot.features.agents.runs.bookings.metering import assume_cost, estimate_lost_time
 from bot.features.agents.runs.branches import is_runner_branch
 from bot.features.agents.runs.facts import BeatCalled, StartCalled, prepare_run
 from bot.features.agents.runs.fallbacks import has_free_slot
@@ -147,9 +147,10 @@ class AttemptStarter:
             if booking.is_repair or pull is None or is_runner_branch(spec.branch or "", item, caller.state):
                 secret = generate_token()
                 time = estimate_lost_time(booking, now)
+                cost = assume_cost(booking) if booking.estimated_cost else None  # That run will never report one.
                 await self.runner_calls.submit(
                     BeatCalled(
-                        item=item, profile=profile, token=booking.token, time=time, cost=None, digest=hash_token(secret)
+                        item=item, profile=profile, token=booking.token, time=time, cost=cost, digest=hash_token(secret)
                     )
                 )
                 if resumed_spec := self._complete_spec(caller, spec, secret):
