@@ -52,6 +52,8 @@ class Agent:
     most_cost: int = 0
     largest_allowance: int = 0
     """The largest ``most_cost`` that it was ever told."""
+    estimate: int | None = None
+    """What its runner thinks that it has cost in all, during a mend that has reported nothing."""
     is_killed: bool = False
 
 
@@ -168,6 +170,7 @@ class MeteredDay:
             self._note_end(earlier)
         if author.tells_cost == "at the end":  # Its first run has ended, and the runner estimates later ones.
             author.tells_cost = "always"
+        author.estimate = None
         self._report(author)
         name = f"review-{next(self._names)}"
         reviewer = self._random.choice(PROFILES)
@@ -190,10 +193,11 @@ class MeteredDay:
         self._start_if_booked("plan review", review.profile, review.name, PLAN)
 
     def _tell_cost(self, agent, *, has_ended=False):
-        is_told = agent.tells_cost == "always" or (agent.tells_cost == "at the end" and has_ended)
+        is_told = agent.tells_cost != "never" if has_ended else agent.tells_cost == "always" and not agent.estimate
         return agent.cost if is_told else None
 
     def _work(self, agent):
+        agent.estimate = None
         self._report(agent)
         time_left = agent.most_time - agent.time
         cost_left = agent.most_cost - agent.cost
@@ -205,13 +209,20 @@ class MeteredDay:
         agent.time += time
         agent.cost += cost_left // self._random.choice([1, 3, 10, 30])
         self._report(agent)
+        if agent.kind == "attempt" and agent.tells_cost == "always" and self._random.random() < 0.5:
+            self._start_mend(agent)
+
+    def _start_mend(self, agent):
+        """Let ``agent`` run again. It reports no cost until its next step."""
+        agent.estimate = max(agent.cost, min(2 * agent.cost, agent.most_cost))
+        self._report(agent)
 
     def _report(self, agent):
         """Report the use of ``agent``. As in the handlers, only some reports reach the log."""
         booking = self._find_booking(agent)
         cost = self._tell_cost(agent)
         if agent.kind == "attempt":
-            call = BeatCalled(agent.item, agent.profile, agent.name, agent.time, cost)
+            call = BeatCalled(agent.item, agent.profile, agent.name, agent.time, cost, estimated_cost=agent.estimate)
             if _should_log_heartbeat(booking, apply_heartbeat(call, booking, self.state, self.now)):
                 self._submit(call)
             self._read_allowance(agent)
@@ -256,3 +267,4 @@ class MeteredDay:
         self.running.remove(agent)
         self.ended.append(agent)
         self.seen[agent.kind, "lost" if agent.is_killed else "reported"] += bool(agent.time)
+        self.seen["mend", "lost" if agent.is_killed else "reported"] += bool(agent.estimate)

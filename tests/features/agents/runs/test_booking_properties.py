@@ -14,7 +14,7 @@ from bot.state.feature_tables.planning_usage import PLANNING_USAGE
 from tests.features.agents.runs.metered_day import AUTHORS, MINUTE, PLAN, PROFILES, MeteredDay
 
 pytestmark = pytest.mark.guard
-SEEDS = range(12)
+SEEDS = range(30)
 STEPS = 120
 
 
@@ -34,7 +34,9 @@ def list_charged_to(total, agents):
 
 
 def compute_due_cost(agent):
-    """Return the cost of ``agent``, or its allowance if it ran and the log never learns that cost."""
+    """Return the cost of ``agent``, or its estimate or its allowance if it ran and the log never learns it."""
+    if agent.is_killed and agent.estimate:
+        return agent.estimate
     is_unknown = agent.tells_cost == "never" or (agent.is_killed and agent.tells_cost == "at the end")
     return agent.largest_allowance if agent.time and is_unknown else agent.cost
 
@@ -120,5 +122,5 @@ def test_seeds_bring_each_kind_of_agent_to_each_kind_of_end():
         for _ in range(STEPS):
             day.take_step()
         seen += day.seen
-    assert len(seen) == 8
+    assert len(seen) == 10
     assert min(seen.values()) >= 3
