@@ -5,8 +5,9 @@ what another would show. Disks are lost only if the group can recover: see ``ope
 """
 
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, fields, is_dataclass
+from dataclasses import dataclass
 
+from bot.basics.record import get_field_values, has_fields
 from bot.cluster.raft.driver import RetryTicks
 from bot.consensus.raft.options import Options as RaftOptions
 from bot.consensus.raft.progress import InflightLimit
@@ -102,11 +103,9 @@ class Options:
         """One for each group of settings, without those that are zero."""
         own = {"replicas": self.replicas, "seconds": self.seconds, "tick": self.tick}
         yield f"seed {self.seed}: {_spelled(own)}"
-        for one in fields(self):
-            value = getattr(self, one.name)
-            if is_dataclass(value):
-                inner = {each.name: getattr(value, each.name) for each in fields(value)}
-                yield f"  {one.name:<9} {_spelled(inner)}"
+        for name, value in get_field_values(self).items():
+            if has_fields(value):
+                yield f"  {name:<9} {_spelled(get_field_values(value))}"
 
 
 def drawn(seed: int, replicas: int | None = None, seconds: int = 60) -> Options:
