@@ -36,5 +36,5 @@ def decode_leniently(data: bytes) -> str:
 
 
 def decode_for_search(data: bytes) -> str:
-    """Decode settings so that a search for secrets or denials finds each word in ASCII, whatever the encodings."""
+    """Decode settings so that a search, as for secrets, finds each word in ASCII, whatever the encodings."""
     return decode_leniently(data).replace("\0", "")

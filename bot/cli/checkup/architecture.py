@@ -26,9 +26,9 @@ from bot.cluster.group.status import ACTIVE_ROLES, GroupStatus
 from bot.config.crews import KEY_FILE_VARIABLE, read_crew_settings
 from bot.config.folder import find_ledger_to_read, get_bus_path, get_local_group_path
 from bot.config.group import AUTHORITY_NAME, GroupFile, parse_host_and_port
+from bot.config.lenient_text import decode_for_search
 from bot.config.messaging import LOOPBACK_HOSTS, parse_local_queues, read_remote_settings
 from bot.config.pbft import EXECUTOR_NAME, PBFT_GROUP_PREFIX, PbftFile, read_member_file
-from bot.config.plain_text import NotTextError, read_text
 from bot.config.policy import read_policy
 from bot.config.settings import find_misspelt_variables
 from bot.config.variables import get_data_dir, read_variables_with_defaults
@@ -44,7 +44,7 @@ from bot.record.clients import ApiTokenGrant
 from bot.record.plain import from_plain
 from bot.record.session import NoteKind, SessionId
 from bot.system.clock import wall_clock
-from bot.system.small_files import MAX_SMALL_FILE_BYTES
+from bot.system.small_files import MAX_SMALL_FILE_BYTES, read_small_file
 
 _MemberFiles = Mapping[Path, GroupFile | PbftFile]
 _CLEARED_VARIABLES = dict.fromkeys(
@@ -166,10 +166,7 @@ def _read_member_files(folder: Path) -> _MemberFiles:
 def _is_member_file(path: Path) -> bool:
     if path.stat().st_size > MAX_SMALL_FILE_BYTES:
         return False
-    try:
-        return bool(re.search(r"(?m)^(founder|listen|certificate):", read_text(path)))
-    except NotTextError as error:
-        raise Misconfigured(f"{path}: {error}") from None
+    return bool(re.search(r"(?m)^(founder|listen|certificate):", decode_for_search(read_small_file(path))))
 
 
 def _read_group_folder(folder: Path, roster: MemberRoster | None) -> _MemberFiles:
