@@ -8,8 +8,13 @@ import webencodings
 from bot.system.small_files import MAX_SMALL_FILE_BYTES, read_small_file
 
 # No decoder refuses UTF-8 that was appended to UTF-16, since it reads as Chinese characters.
-_UTF8_LINE_END = re.compile(r"[\u2020-\uffff][\u0a0a-\u0aff]")
-"""Matches a line end of UTF-8 that was read as UTF-16: a Chinese character, and then one of an Indian script."""
+_UTF8_LINE_END = re.compile(r"[\u2020-\uffff][\u0a0a-\u0aff](?![\u0a0e-\u0aff])|\u0a0d")
+"""Matches a line end of UTF-8 that was read as UTF-16.
+
+That is a Chinese character and then a lone one of an Indian script, or CR LF, which gives no character.
+"""
+_SWAPPED_LINE_FEED = "\u0a00"
+"""A line feed of UTF-16 that was read in the other byte order. It is no character."""
 _UTF8_TAIL = re.compile(
     rb"[^\0\n]{3}(?:\r?\n)+\Z|\0(?=[^\0]*[A-Za-z=:# -]{2})(?:[\s!-~]|[\xc2-\xf4][\x80-\xbf]+){5,}+\Z"
 )
@@ -46,6 +51,8 @@ def decode_text(data: bytes) -> str:
         raise _build_not_text_error(data, text[: line_end.start()])
     if encoding.name != "utf-8" and _UTF8_TAIL.search(data):
         raise _build_not_text_error(data, text)
+    if encoding.name != "utf-8" and _SWAPPED_LINE_FEED in text:
+        raise _build_mixed_error("the two byte orders of UTF-16", text.partition(_SWAPPED_LINE_FEED)[0].count("\n") + 1)
     text = _CARRIAGE_RETURN_LINE_END.sub("\n", text.rstrip(_TRAILING_PADDING))
     if data.count(b"\0") == 1 and "\0" in text:  # A line in UTF-16 has several.
         line = text.count("\n", 0, text.index("\0")) + 1
@@ -63,12 +70,16 @@ def _build_not_text_error(data: bytes, text_before: str) -> NotTextError:
     elif len(text_before) <= 1:  # Not even its start is text.
         cause = "it is not in UTF-8, nor in UTF-16 with a byte order mark"
     else:
-        return NotTextError(
-            f"from line {line} on, UTF-8 and UTF-16 are mixed, as after >> in PowerShell 5, or the file is damaged: "
-            "type these lines again in your editor, and save the file as UTF-8",
-            line,
-        )
+        return _build_mixed_error("UTF-8 and UTF-16", line)
     return NotTextError(f"{cause}: save the file as UTF-8 in your editor", line)
+
+
+def _build_mixed_error(encodings: str, line: int) -> NotTextError:
+    return NotTextError(
+        f"from line {line} on, {encodings} are mixed, as after >> in PowerShell 5, or the file is damaged: "
+        "type these lines again in your editor, and save the file as UTF-8",
+        line,
+    )
 
 
 def strip_quotes(text: str) -> str:

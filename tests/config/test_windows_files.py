@@ -125,6 +125,7 @@ def test_utf16_lines_appended_by_powershell_are_decoded_in_a_repositorys_file(fi
         (b"A=1\n" + "B=Zoë\r\n".encode("utf-16"), 2),
         ("A=1\r\n".encode("utf-16") + "B=Zoë!é\n".encode(), 2),
         ("A=1\r\n".encode("utf-16") + b"PORT=1", 2),
+        ("A=1\r\nB=2".encode("utf-16") + b"\r\n", 2),
         ("A=1\r\nB=2".encode("utf-16") + b"PORT=300", 2),
         ("\ufeffA=1\nB=“x”".encode("utf-16-be") + b"C=3\n", 2),
         ("\ufeffA=1\n".encode("utf-16-be") + b"PORT=300", 2),
@@ -143,10 +144,17 @@ def test_mix_of_utf8_and_utf16_is_rejected_with_the_line_number(data, line):
 
 @pytest.mark.parametrize("encoding", ["utf-16-le", "utf-16-be"])
 @pytest.mark.parametrize(
-    "text", ["A=在上面\n在上面\n", "A=1\n你好", "A=ਭਾਰਤ", "A=नमस्ते", "A=ください", "A=ഒരു ഊണ്\n", "A=1\nПривет"]
+    "text",
+    ["A=在上面\n在上面\n", "A=1\n你好", "A=ਭਾਰਤ", "A=₹૧૦૦\n", "A=नमस्ते", "A=ください", "A=ഒരു ഊണ്\n", "A=1\nПривет"],
 )
 def test_other_script_in_utf16_is_not_mistaken_for_mixed_encodings(encoding, text):
     assert decode_text(f"\ufeff{text}".encode(encoding)) == text
+
+
+@pytest.mark.parametrize(("first", "second"), [("utf-16-be", "utf-16-le"), ("utf-16-le", "utf-16-be")])
+def test_mix_of_both_byte_orders_of_utf16_is_rejected_with_the_line_number(first, second):
+    with pytest.raises(NotTextError, match="from line 2 on, the two byte orders of UTF-16 are mixed"):
+        decode_text("\ufeffA=1\r\n".encode(first) + "B=2\r\n".encode(second))
 
 
 def test_policy_with_mixed_encodings_is_not_edited(tmp_path):
