@@ -412,6 +412,9 @@ def parse_document(text: str, source: str, *, forbid_aliases: bool = False, is_p
     except yaml.YAMLError as error:
         line, problem = explain_yaml_error(error, text)
         raise ConfigMistake(f"{source} is not valid YAML: line {line}: {problem}", line, problem) from None
+    except ValueError:  # int() raises it for thousands of digits.
+        problem = "the version after %YAML is too long: remove that line"
+        raise ConfigMistake(f"{source} is not valid YAML: line 1: {problem}", 1, problem) from None
     except RecursionError:
         problem = "is nested too deeply: check brackets and spaces"
         raise ConfigMistake(f"{source} {problem}", 1, f"the file {problem}") from None

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from bot.basics.errors import Misconfigured
+from bot.config.document import parse_document
 from bot.config.group import read_group_file
 from bot.config.pbft import read_member_file
 from bot.config.policy import read_policy
@@ -73,3 +74,9 @@ def test_error_repeated_by_yaml_aliases_is_reported_once(tmp_path: Path) -> None
         read_policy(file)
 
     assert "\n" not in str(wrong.value)
+
+
+def test_key_that_overrides_a_merged_key_is_no_duplicate():
+    text = "a: &a {x: 1, y: 1}\nb: &b {<<: *a, x: 2}\nc: {<<: [*b, *a], y: 3}\n"
+
+    assert parse_document(text, "file.yml").value["c"] == {"x": "2", "y": "3"}

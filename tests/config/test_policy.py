@@ -94,6 +94,7 @@ def test_check_level_can_be_set_globally_or_per_repository(
         ("- " * 2_000 + "a*", "nested too deep"),
         ('owners:\n  - "a\n    \\U00110000"', "line 3: an escape such as"),
         ("owners: [", "is not valid YAML"),
+        pytest.param(f"%YAML {'1' * 5_000}.1\n---\nowners: [a]", "line 1: the version after %YAML", id="version"),
         ("blocked_label: no", "blocked_label: no may mean no label, or one of this name"),
         ("blocked_label: false", "remove the line, or quote the name"),
         (
