@@ -1,5 +1,6 @@
 """Each command, fact, message and action has all that the core calls for it, and is found when ecos starts."""
 
+import re
 from collections import Counter
 
 import pytest
@@ -63,6 +64,14 @@ def test_every_kind_is_declared_where_a_starting_program_finds_it():
     assert found == set(find_declaring_modules(""))
     assert found >= {record.__module__ for record in RECORD_TYPES}
     assert found >= {function.__module__ for record, function in dispatched if record is not object}
+
+
+def test_no_kind_is_declared_in_a_spelling_that_the_search_misses():
+    any_spelling = re.compile(r"^\s*@[\w.]*\b(kind|register)\b", re.MULTILINE)
+    files = (file for file in (ROOT / "bot").rglob("*.py") if any_spelling.search(file.read_text("utf-8")))
+    declaring = {".".join(file.relative_to(ROOT).with_suffix("").parts) for file in files}
+
+    assert declaring - set(find_declaring_modules("")) == set()
 
 
 def test_every_feature_in_the_sources_is_loaded():
