@@ -182,7 +182,7 @@ def tag_document(kind: str, document: Any) -> KindTaggedJson:
 
 
 def encode_document(document: Any) -> bytes:
-    """Encode a document of plain values, dataclasses and :class:`KindTaggedJson` values as canonical JSON."""
+    """Encode a document of plain values, records and :class:`KindTaggedJson` values as canonical JSON."""
     return _encoder.encode(document)
 
 

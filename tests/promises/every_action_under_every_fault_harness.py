@@ -430,8 +430,8 @@ def another_check(stage: ActionHarness) -> WriteTask:
     before = a_check(stage)
     done = stage.do(before).result
     assert isinstance(done, WritePerformed)
-    assert isinstance(before.plan, CheckRun)
-    run = replace(before.plan, summary="Still.", known=done.details.get(CheckKept))
+    assert isinstance(before.write_input, CheckRun)
+    run = replace(before.write_input, summary="Still.", known=done.details.get(CheckKept))
     return stage.task(before.action, write_input=run)
 
 

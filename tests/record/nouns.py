@@ -1,6 +1,6 @@
 """Builds test values of every record type that the event log can hold, either random or with all fields set.
 
-The values are derived from the dataclasses, so a new field or kind needs no change here.
+The values are derived from the classes, so a new field or kind needs no change here.
 """
 
 import inspect
