@@ -59,7 +59,8 @@ def _walk_type(hint: Any, path: str, enclosing_types: tuple[type, ...]) -> Itera
                 yield path, f"{limit} {value}"
     elif origin in (Union, UnionType):
         for member in arguments:
-            yield from _walk_type(member, path, enclosing_types)
+            if member is not msgspec.UnsetType:  # The field is then left out.
+                yield from _walk_type(member, path, enclosing_types)
     elif origin is Literal:
         yield path, _format_choices(arguments)
     elif origin is tuple and ... not in arguments:

@@ -11,6 +11,7 @@ from types import NoneType, UnionType
 from typing import Any, Union, get_args, get_origin, get_type_hints
 
 from hypothesis import strategies as st
+from msgspec import UNSET, UnsetType
 
 from bot.basics.record import Record
 from bot.features.feature_list import register_features
@@ -39,6 +40,8 @@ def build_value_strategy(value_type: Any) -> st.SearchStrategy[Any]:
     plain = {str: st.text(max_size=8), int: st.integers(-(2**53), 2**53), bool: st.booleans(), NoneType: st.none()}
     if value_type in plain:
         return plain[value_type]
+    if value_type is UnsetType:
+        return st.just(UNSET)
     if value_type is Details:
         return st.lists(build_value_strategy(FeatureDetail), max_size=2).map(lambda details: Details(*details))
     if value_type is Actions:

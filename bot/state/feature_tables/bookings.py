@@ -1,6 +1,8 @@
 """The records of the time and money that a running agent may use, has used, and is charged at its end."""
 
-from msgspec import field
+from typing import final
+
+from msgspec import UNSET, UnsetType, field
 
 from bot.basics.record import Record
 from bot.basics.vocabulary import Duration, Index, Instant, IssueId
@@ -63,6 +65,7 @@ class Charge(Record):
         )
 
 
+@final
 class Booking(Record):
     """The time and money of a running review or job, by the agent of ``profile``."""
 
@@ -103,7 +106,7 @@ class JobBooking(Record):
     """The plan that the agent splits into issues."""
 
 
-class AttemptBooking(Record, omit_defaults=True):  # each logged heartbeat has one
+class AttemptBooking(Record):
     """A running attempt as it is booked on its profile's account.
 
     ``seen``, ``time``, ``cost``, ``most_time`` and ``most_cost`` are as in ``Booking``, but each heartbeat computes
@@ -131,7 +134,7 @@ class AttemptBooking(Record, omit_defaults=True):  # each logged heartbeat has o
     shares_pull: bool = False
     """Whether the attempt joins a pull request that is open, or that another attempt will open."""
     review: Booking | None = None
-    estimated_cost: int | None = None
+    estimated_cost: int | UnsetType = UNSET  # so that an older ledger keeps its hash
     """The runner's estimate of the whole cost, while a later run of the agent has reported none.
 
     It is kept apart from ``cost``, which never shrinks, and from which the agent learns what it has left.

@@ -1,6 +1,6 @@
 """Defines the calls that runners make, the facts that these calls produce, and how the facts change the state."""
 
-from msgspec import field
+from msgspec import UNSET, UnsetType, field
 
 from bot.basics.record import replace
 from bot.basics.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId, TextId
@@ -78,7 +78,7 @@ class StartCalled(FeatureInbound):
 
 
 @kind("beat-called")
-class BeatCalled(FeatureInbound, omit_defaults=True):
+class BeatCalled(FeatureInbound):
     """A runner's heartbeat: the attempt with ``token`` still runs, and has used this time and cost so far."""
 
     item: IssueId
@@ -88,7 +88,8 @@ class BeatCalled(FeatureInbound, omit_defaults=True):
     cost: int | None
     digest: str | None = None
     """The digest of a new access token for the agent. It is set when a runner resumes the attempt."""
-    estimated_cost: int | None = None
+    estimated_cost: int | UnsetType = UNSET
+    """As in ``AttemptBooking``."""
 
     def describe(self, log: LogFormatter) -> str:
         return f"a runner of {self.profile} still works on {log.format_item(self.item)}"

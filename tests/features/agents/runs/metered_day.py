@@ -9,6 +9,8 @@ from collections import Counter
 from dataclasses import dataclass
 from itertools import count
 
+from msgspec import UNSET
+
 from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.bookings.decisions import decide_booking_call
@@ -222,7 +224,9 @@ class MeteredDay:
         booking = self._find_booking(agent)
         cost = self._tell_cost(agent)
         if agent.kind == "attempt":
-            call = BeatCalled(agent.item, agent.profile, agent.name, agent.time, cost, estimated_cost=agent.estimate)
+            call = BeatCalled(
+                agent.item, agent.profile, agent.name, agent.time, cost, estimated_cost=agent.estimate or UNSET
+            )
             if _should_log_heartbeat(booking, apply_heartbeat(call, booking, self.state, self.now)):
                 self._submit(call)
             self._read_allowance(agent)

@@ -3,6 +3,8 @@
 These rules hold for every booking: of an attempt, of its review, of a job, and of the review of a plan.
 """
 
+from msgspec import UNSET
+
 from bot.basics.record import replace
 from bot.basics.vocabulary import Duration, Instant
 from bot.state.feature_tables.bookings import AnyBooking, AttemptBooking, Booking, Charge, Usage, pick_larger_cost
@@ -19,13 +21,13 @@ def apply_report[Booked: (Booking, AttemptBooking)](
     booking: Booked, time: int, cost: int | None, seen: Instant
 ) -> Booked:
     """Return ``booking`` with the total ``time`` and ``cost`` that its runner has reported."""
-    # A restarted runner may not know what its attempt has cost. The cost of a review or a job has estimates for the
-    # runs of its agent that have not ended, and so may shrink.
+    time = max(time, booking.time)
     if isinstance(booking, AttemptBooking):
-        if cost is not None:
-            booking = replace(booking, estimated_cost=None)
-        cost = pick_larger_cost(cost, booking.cost)
-    return replace(booking, seen=seen, time=max(time, booking.time), cost=cost)
+        estimate = booking.estimated_cost if cost is None else UNSET
+        cost = pick_larger_cost(cost, booking.cost)  # A restarted runner may not know what its attempt has cost.
+        return replace(booking, seen=seen, time=time, cost=cost, estimated_cost=estimate)
+    # The cost of a review or a job has estimates for the runs of its agent that have not ended, and so may shrink.
+    return replace(booking, seen=seen, time=time, cost=cost)
 
 
 def compute_log_interval(booking: AnyBooking) -> Duration:
@@ -57,7 +59,7 @@ def assume_cost(booking: AnyBooking) -> int:
 
 
 def _get_estimate(booking: AnyBooking) -> int | None:
-    return booking.estimated_cost if isinstance(booking, AttemptBooking) else None
+    return (booking.estimated_cost or None) if isinstance(booking, AttemptBooking) else None
 
 
 def compute_reservation(booking: AnyBooking, for_review: Usage = Usage()) -> Usage:

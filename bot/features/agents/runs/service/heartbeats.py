@@ -2,6 +2,8 @@
 
 from collections.abc import Callable
 
+from msgspec import UNSET
+
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.api.staleness import StalenessChecker
@@ -66,7 +68,7 @@ class HeartbeatHandler:
                 token=token,
                 time=round(params.seconds * 1000),
                 cost=convert_dollars_to_cost(params.dollars),
-                estimated_cost=convert_dollars_to_cost(params.estimated_dollars),
+                estimated_cost=convert_dollars_to_cost(params.estimated_dollars) or UNSET,
             )
             new_booking = await self._record_use(caller, call, booking, params)
             if params.pushing:
