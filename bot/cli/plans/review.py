@@ -95,6 +95,8 @@ def show_review(document: object) -> None:
         show_sentences(("", *_describe_pull(pull)))
     for group in groups:
         show_sentences(("", *_describe_equal_pulls(group)))
+    if review.left_out_repositories:
+        print_safe_text(f"\nRepositories: {'; '.join(review.left_out_repositories)}.")
 
 
 def describe_sections(review: Review, without: Collection[SectionKind], max_names: int | None = None) -> Iterator[str]:
@@ -103,8 +105,6 @@ def describe_sections(review: Review, without: Collection[SectionKind], max_name
         yield f"\n{row.words}"
     for harm in review.harmed_branches:
         yield f"\n{harm}"
-    if review.left_out_repositories:
-        yield f"\nRepositories: {'; '.join(review.left_out_repositories)}."
     for section in list_sections(review, Language.ENGLISH):
         if section.kind not in without:
             yield from format_section(section, max_names)

@@ -13,6 +13,7 @@ from tests.features.agents.claims.harness import MINUTE
 from tests.features.agents.runs.batch_harness import BatchHarness
 from tests.features.oversight.awareness.needs_harness import read_needs, read_stage, view
 from tests.features.pulls.merging.desk import MERGE_ENABLED_POLICY
+from tests.findings.surfaces import Surface, read_terminal
 
 pytestmark = pytest.mark.slow
 
@@ -90,6 +91,17 @@ def test_rest_of_a_batch_is_done_and_merged_wherever_its_master_issue_is(change,
     assert words in Visitor(harness, "anna").html(f"/review/gerivdb/{harness.plan.replace('#', '/')}")
     assert not [warning for warning in harness.warnings if "archived" in warning or "review comments" in warning]
     assert_rest_is_reviewed_and_merged(harness)
+
+
+def test_terminal_names_a_repository_that_is_left_out_once():
+    harness = start_laptop()
+    harness.approve()
+    act_and_wait(harness, acts.ArchiveRepository("anna", SHOP))
+    do_all_work(harness)
+
+    printed = read_terminal(harness)
+
+    assert [printed[part].count("shop-0 left out") for part in (Surface.PLAN_SUMMARY, Surface.WHOLE_PLAN)] == [1, 1]
 
 
 def test_issue_is_work_again_once_its_repository_is_unarchived():
