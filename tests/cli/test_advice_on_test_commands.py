@@ -13,4 +13,4 @@ def test_only_the_preflight_promises_a_proposal_of_test_commands():
     files = (file for pattern in ("*.py", "*.md", "*.html") for file in PACKAGE.rglob(pattern))
     promising = {file.relative_to(PACKAGE).as_posix() for file in files if PROMISE.search(file.read_text())}
 
-    assert promising == {"preflight/texts.en.md", "preflight/texts.fr.md"}
+    assert promising == {"runner_api/preflight/texts.en.md", "runner_api/preflight/texts.fr.md"}
