@@ -146,6 +146,19 @@ async def test_heartbeat_has_an_estimate_until_the_mend_reports_its_cost(harness
 
 
 @pytest.mark.guard
+async def test_heartbeat_has_the_estimate_for_a_restart_after_an_outage(harness):
+    harness.answers.append(BeatResult())
+    claim = harness.claim(seconds=20, dollars=2)
+    run_agent(claim, 30, 1)
+    claim.progress.estimate_dollars = lambda: 3
+
+    await claim.ensure_still_valid()
+
+    (beat,) = harness.requests
+    assert (beat.dollars, beat.estimated_dollars) == (3, 5)
+
+
+@pytest.mark.guard
 @pytest.mark.parametrize(("before", "allowance", "estimate"), [(1, 4, 5), (0, 4, None), (1, None, None)])
 async def test_resumed_agent_without_a_cost_is_estimated_at_its_allowance(harness, before, allowance, estimate):
     harness.answers.append(BeatResult())

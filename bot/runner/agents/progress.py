@@ -37,6 +37,8 @@ class ProgramProgress:
     """The part of ``dollars`` that the agent had reported by then."""
     own_dollars: float | None = None
     """The cost that the agent has reported since its last start."""
+    estimate_dollars: Callable[[], float | None] = lambda: None
+    """After an outage, returns the cost with an estimate for each start that has reported none, if there is one."""
     open_tool: str = ""
     """The tool whose call the agent waits for, if its output shows one."""
     has_called_tool: bool = False

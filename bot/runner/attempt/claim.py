@@ -127,6 +127,8 @@ class AttemptClaim:
 
         For a first run, the bot assumes the allowance by itself.
         """
+        if with_restarts := self.progress.estimate_dollars():
+            return (self._dollars_before or 0) + with_restarts
         allowance = self.progress.most_dollars
         if self.dollars_spent is not None or not allowance:
             return None

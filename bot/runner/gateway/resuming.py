@@ -5,6 +5,7 @@ To its caller this is one run with one allowance, so an outage uses up no attemp
 
 import asyncio
 import time
+from collections.abc import Sequence
 from copy import replace
 
 from bot.runner.agents import supervise
@@ -33,6 +34,7 @@ async def run_agent_through_outages(launch_spec: LaunchSpec, prompt: str, progre
     if gateway is None:
         return await supervise.run_agent(launch_spec, prompt, progress)
     run = _ResumedRun(GatewayWatch(gateway, launch_spec.profile.name), progress)
+    progress.estimate_dollars = run.estimate_cost_so_far
     try:
         return await run.run_to_end(launch_spec, prompt)
     finally:
@@ -47,6 +49,7 @@ class _ResumedRun:
         self._progress = progress
         self._starts: list[ProgramProgress] = []
         """The time and the cost of each start that has ended."""
+        self._running_spec: LaunchSpec | None = None
 
     async def run_to_end(self, launch_spec: LaunchSpec, prompt: str) -> ProgramEnding:
         progress = self._progress
@@ -78,14 +81,19 @@ class _ResumedRun:
     async def _run_once(self, launch_spec: LaunchSpec, prompt: str) -> ProgramEnding:
         progress = self._progress
         watch_task = asyncio.create_task(self._watch.watch_silences(progress))
+        self._running_spec = launch_spec
         try:
             return await supervise.run_agent(launch_spec, prompt, progress)
         finally:
-            seconds = progress.alive - progress.earlier_seconds
-            self._starts.append(
-                ProgramProgress(alive=seconds, dollars=progress.own_dollars, most_dollars=launch_spec.dollars)
-            )
+            self._starts.append(self._measure_start(launch_spec))
+            self._running_spec = None
             await cancel_and_wait(watch_task)
+
+    def _measure_start(self, launch_spec: LaunchSpec) -> ProgramProgress:
+        """Return the time and the cost of the latest start alone."""
+        progress = self._progress
+        seconds = progress.alive - progress.earlier_seconds
+        return ProgramProgress(alive=seconds, dollars=progress.own_dollars, most_dollars=launch_spec.dollars)
 
     async def _was_cut_off(self, ending: ProgramEnding, launch_spec: LaunchSpec, earlier_outage_count: int) -> bool:
         """Return whether the start that ended with ``ending`` has failed because the gateway was down."""
@@ -122,15 +130,26 @@ class _ResumedRun:
             dollars /= 2 ** sum(start.dollars is None for start in self._starts)
         return replace(launch_spec, minutes=minutes, dollars=dollars)
 
+    def estimate_cost_so_far(self) -> float | None:
+        """Return what the run is charged if its runner is lost now, or ``None`` if that needs no estimate."""
+        running = [self._measure_start(self._running_spec)] if self._running_spec else []
+        return _estimate_total_cost([*self._starts, *running])
+
     def settle_cost(self) -> None:
         """Add an estimate for each start that reported no cost. If none has reported any, the cost is unknown."""
-        progress = self._progress
-        reported = [start for start in self._starts if start.dollars]
-        unreported = [start for start in self._starts if start.dollars is None]
-        if not unreported:
-            return
-        dollars = sum(start.dollars or 0 for start in reported)
-        seconds = sum(start.alive for start in reported)
-        estimate = sum(estimate_cost(start, seconds, dollars) for start in unreported)
-        remainder = max(max(start.most_dollars or 0 for start in self._starts) - dollars, 0)
-        progress.dollars = dollars + min(estimate, remainder) if reported else None
+        if any(start.dollars is None for start in self._starts):
+            self._progress.dollars = _estimate_total_cost(self._starts)
+        self._starts.clear()  # The estimate is now part of the cost.
+
+
+def _estimate_total_cost(starts: Sequence[ProgramProgress]) -> float | None:
+    """Return the cost of ``starts`` if some have reported a cost and others have not, or else ``None``."""
+    reported = [start for start in starts if start.dollars]
+    unreported = [start for start in starts if start.dollars is None]
+    if not (reported and unreported):
+        return None
+    dollars = sum(start.dollars or 0 for start in reported)
+    seconds = sum(start.alive for start in reported)
+    estimate = sum(estimate_cost(start, seconds, dollars) for start in unreported)
+    remainder = max(max(start.most_dollars or 0 for start in starts) - dollars, 0)
+    return dollars + min(estimate, remainder)

@@ -59,7 +59,7 @@ class ReadingAgent:
                 estimated_dollars += estimate_cost(run, reported_seconds, reported_dollars)
             else:
                 reported_seconds += run.alive
-                reported_dollars += run.dollars
+                reported_dollars += run.estimate_dollars() or run.dollars
         return reported_dollars + estimated_dollars
 
     def _allot_next_run(self, launch_spec: launch.LaunchSpec) -> launch.LaunchSpec | None:

@@ -160,6 +160,25 @@ async def test_cost_before_an_outage_counts(tmp_path: Path, gateway: FakeGateway
     assert progress.most_dollars == (5 if report else 2.5)
 
 
+async def test_restart_has_an_estimate_until_it_reports_its_cost(tmp_path: Path, gateway: FakeGateway) -> None:
+    first = emit(CALL, RESULT, {"type": "result", "total_cost_usd": 1, "is_error": True}) + "sys.exit('API Error: 503')"
+    later = "exec('while not os.path.exists(\"../go\"): time.sleep(0.05)'); " + finish(0.25)
+    job = replace(build_job(tmp_path, gateway, first, later), dollars=1.5)
+    gateway.status = 503
+    progress = ProgramProgress()
+    task = asyncio.create_task(resuming.run_agent_through_outages(job, "Work.", progress))
+    await wait_until(lambda: job.log.exists() and b"cut" in job.log.read_bytes())
+    assert progress.estimate_dollars() is None
+
+    gateway.status = 401
+    await wait_until(progress.estimate_dollars)
+    assert (progress.dollars, progress.estimate_dollars()) == (1, 1.5)
+
+    (job.workspace.parent / "go").touch()
+    await task
+    assert (progress.dollars, progress.estimate_dollars()) == (1.25, None)
+
+
 async def test_agent_that_has_spent_its_money_does_not_start_again(tmp_path: Path, gateway: FakeGateway) -> None:
     first = emit({"type": "result", "total_cost_usd": 5, "is_error": True}) + "sys.exit('API Error: 503')"
     job = replace(build_job(tmp_path, gateway, first), dollars=5)
