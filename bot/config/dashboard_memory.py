@@ -1,4 +1,4 @@
-"""Keeps the dashboard's secret over a restart in one private file, and for ``ecos up`` its port and sign-ins."""
+"""Keeps the dashboard's secret over a restart in one private file, and for ``ecos up`` its ports and sign-ins."""
 
 import secrets  # noqa: TID251 nobody may predict the secret
 from contextlib import suppress
@@ -19,6 +19,8 @@ class SavedDashboard(msgspec.Struct):
     revoked_until: dict[str, int]
     """For each session that has signed out, the time at which its cookie expires."""
     port: Annotated[int, msgspec.Meta(ge=0, le=65_535)] = 0
+    bot_port: Annotated[int, msgspec.Meta(ge=0, le=65_535)] = 0
+    """The port of ``/mcp``, which ``ecos agent setup`` writes into the settings of coding agents."""
 
 
 class DashboardMemory:

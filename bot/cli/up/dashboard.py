@@ -1,6 +1,8 @@
-"""Gives the dashboard of ``ecos up`` the port and the sign-ins that it had at its last start."""
+"""Gives ``ecos up`` the ports, and its dashboard the sign-ins, that they had at the last start."""
 
+from contextlib import suppress
 from copy import replace
+from urllib.parse import urlsplit
 
 from bot.api.server import open_listening_socket
 from bot.basics.errors import Misconfigured
@@ -19,9 +21,28 @@ def restore_dashboard(settings: Settings, memory: DashboardMemory) -> Settings:
     port = settings.dashboard.port or _choose_port(settings.dashboard.host, memory)
     if memory.saved.port != port:
         # An open tab goes on sending its cookie to whichever program has the old port.
+        bot_port = memory.saved.bot_port
         memory.forget()
         memory.saved.port = port
+        memory.saved.bot_port = bot_port
     return replace(settings, dashboard=replace(settings.dashboard, port=port, memory=memory))
+
+
+def restore_bot_port(settings: Settings, memory: DashboardMemory) -> Settings:
+    """Return ``settings`` with the bot's last port, unless that is taken or the user has chosen one."""
+    if memory.saved.bot_port and not settings.port:
+        with suppress(Misconfigured):
+            return replace(settings, port=_try_port(settings.host, memory.saved.bot_port))
+    return settings
+
+
+def save_ports(memory: DashboardMemory, bot_url: str) -> None:
+    """Save ``memory`` with the port of the bot that has started at ``bot_url``, and say if that has moved."""
+    port = urlsplit(bot_url).port or 0
+    if memory.saved.bot_port not in (0, port):
+        print_safe_text(f"ecos has moved to port {port}. If you have used `ecos agent setup`, run it again.")
+    memory.saved.bot_port = port
+    memory.save()
 
 
 def _choose_port(host: str, memory: DashboardMemory) -> int:

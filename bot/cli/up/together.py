@@ -19,7 +19,7 @@ from bot.cli.output.logs import configure_logs_for_person
 from bot.cli.terminal import Terminal
 from bot.cli.up.browser import show_dashboard
 from bot.cli.up.command_editor import LocalCommandEditor
-from bot.cli.up.dashboard import restore_dashboard
+from bot.cli.up.dashboard import restore_bot_port, restore_dashboard, save_ports
 from bot.cli.up.full_disk import is_caused_by_full_disk, wait_for_room
 from bot.cli.up.jobs import JobWorker
 from bot.cli.up.model import find_model_fault
@@ -54,7 +54,7 @@ def run_bot_and_runner(terminal: Terminal, choices: StartChoices, *, in_browser:
     memory = DashboardMemory(get_dashboard_memory_path(settings.data_dir))
     should_start = True
     while should_start:
-        restored = restore_dashboard(settings, memory)
+        restored = restore_bot_port(restore_dashboard(settings, memory), memory)
         try:
             # uvloop would fork this large process for each git command, which costs three times as much.
             with asyncio.Runner(loop_factory=new_event_loop if WINDOWS else None) as runner:
@@ -84,7 +84,7 @@ async def _run_until_stopped(
         address = replica.bot.dashboard_sign_in_url
         write_private_file(address_file, f"{address}\n")
         if settings.dashboard and settings.dashboard.memory:
-            settings.dashboard.memory.save()
+            save_ports(settings.dashboard.memory, replica.url)
         show_dashboard(address, in_browser=in_browser)
         print_safe_text("ecos runs until you press Ctrl-C.")
         supervisor = replica.bot.supervisor

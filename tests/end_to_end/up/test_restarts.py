@@ -6,6 +6,7 @@ import socket
 import httpx2
 import pytest
 
+from bot.cli.client.local_bot import read_bot_address
 from bot.system.private_files import is_exposed
 from tests.end_to_end.up.laptop import AGENT, TOKEN
 
@@ -64,6 +65,20 @@ async def test_dashboard_whose_port_is_taken_moves_and_ends_its_sign_ins(laptop)
             address, _ = await sign_in(up)
             assert f"is taken, so the dashboard moves to port {httpx2.URL(address).port}" in up.output
             assert (await open_page(address, cookies)).status_code == 401
+
+
+async def test_address_that_agent_setup_writes_survives_a_restart_unless_its_port_is_taken(laptop):
+    async def start_and_get_port():
+        async with laptop.up("--yes") as up:
+            await up.says("Dashboard: ")
+            address = read_bot_address({"ECOS_DATA_DIR": str(next(laptop.folder.rglob("dashboard.json")).parent)})
+            return httpx2.URL(address).port, "has moved to port" in up.output
+
+    port, has_moved = await start_and_get_port()
+    assert not has_moved
+    assert await start_and_get_port() == (port, False)
+    with socket.create_server(("127.0.0.1", port)):
+        assert (await start_and_get_port())[1]
 
 
 async def test_secret_that_others_could_read_signs_nobody_in(laptop):
