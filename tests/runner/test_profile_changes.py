@@ -56,8 +56,16 @@ async def test_changed_profile_is_reloaded_only_if_it_is_valid_and_keeps_its_wra
     assert used == [replace(parts.profile, test=place_in_root(("make",)))]
 
 
-@pytest.mark.parametrize("helper", ["reviewer: mine", "fallback: other"])
-async def test_change_of_named_people_is_no_change_of_the_reviewer_or_the_fallback(tmp_path, monkeypatch, helper):
+@pytest.mark.parametrize(
+    ("helper", "key", "value"),
+    [
+        ("reviewer: other", "works_for", "[tom]"),
+        ("fallback: other", "works_for", "[tom]"),
+        ("reviewer: mine", "works_for", "[tom]"),
+        ("reviewer: mine", "limits", "{attempts: 7}"),
+    ],
+)
+async def test_change_of_an_own_key_is_no_change_of_the_reviewer_or_fallback(tmp_path, monkeypatch, helper, key, value):
     monkeypatch.setattr(file_changes, "POLL_INTERVAL_SECONDS", 0.01)
     file = tmp_path / "profiles.yml"
     text = f"other: {{command: [sh]}}\nmine:\n  command: [sh]\n  {helper}\n"
@@ -75,8 +83,8 @@ async def test_change_of_named_people_is_no_change_of_the_reviewer_or_the_fallba
     )
 
     async with watch_profile(parts, file, lambda profile: None):
-        file.write_text(f"{text}  works_for: [tom]\n")
-        assert (await events.get()).detail.endswith("Changed: works_for.")
+        file.write_text(f"{text}  {key}: {value}\n")
+        assert (await events.get()).detail.endswith(f"Changed: {key}.")
 
 
 @pytest.mark.long

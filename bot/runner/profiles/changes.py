@@ -85,6 +85,8 @@ def _list_changed_keys(old: AgentLaunchProfile, new: AgentLaunchProfile) -> list
     keys = (key.name for key in fields(AgentLaunchProfile) if key.name not in derived_keys)
     # A reviewer or fallback has a copy of `works_for`, which is no change of its own.
     old, new = (replace(_clear_named_people(profile), works_for=profile.works_for) for profile in (old, new))
+    if old.reviewer == new.reviewer == new.name:  # The profile reviews its own work, so each change shows twice.
+        old = replace(old, reviewer_profile=new.reviewer_profile)
     changed = (key for key in keys if getattr(old, key) != getattr(new, key))
     names = {"accepted": "the accepted test commands", "reviewer_profile": "reviewer", "fallback_profiles": "fallback"}
     return [*dict.fromkeys(names.get(key, key) for key in changed)]
