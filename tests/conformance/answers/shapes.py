@@ -30,7 +30,7 @@ REPOSITORY = find_shapes(
 ISSUE = find_shapes(
     "cli.trial.repository:_Item",
     "features.plans.native.relation:IssueWithRelationCounts",
-    "features.plans.rollup.pin:_IssueWithPinnedComment",
+    "features.plans.rollup.comment_pin:_IssueWithPinnedComment",
     "features.agents.split.writes:_IssueWithMilestone",
     "github.changes:ChangedItem",
     "github.own.attribution:_IssueOrComment",
