@@ -72,7 +72,8 @@ def parse_dataclass[Noun](kind: type[Noun], text: str) -> Noun:
     if len(text) > MAX_JSON_LENGTH:
         raise MalformedJson(f"$: expected at most {MAX_JSON_LENGTH} characters, found {len(text)}")
     try:
-        return msgspec.json.decode(text, type=kind)
+        # Without the spaces, half an emoji just before the end would be reported as a truncated answer.
+        return msgspec.json.decode(text + " " * len(r"\ude00"), type=kind)
     except msgspec.ValidationError as error:
         raise MalformedJson(truncate_line(str(error), _MAX_ERROR_LENGTH)) from None
     except (msgspec.DecodeError, UnicodeError, RecursionError) as error:
