@@ -28,6 +28,7 @@ REPOSITORY = find_shapes(
     "runner.github.pulls:_ListedRepository",
 )
 ISSUE = find_shapes(
+    "cli.scan.estimated_rights:_AuthoredText",
     "cli.trial.repository:_Item",
     "features.plans.native.relation:IssueWithRelationCounts",
     "features.plans.rollup.comment_pin:_IssueWithPinnedComment",
@@ -39,6 +40,7 @@ ISSUE = find_shapes(
     "runner.github.pulls:_IssueResponse",
 )
 COMMENT = find_shapes(
+    "cli.scan.estimated_rights:_AuthoredText",
     "features.pulls.merging.comments.fetching:_RepositoryComment",
     "github.changes:ChangedComment",
     "github.comment:_CommentBody",
