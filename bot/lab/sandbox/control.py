@@ -25,7 +25,7 @@ def parse_fault_schedule(data: Mapping[str, Any]) -> faults.FaultSchedule:
 
     Raises UserMistake that names the unknown part.
     """
-    known = {one.name for one in fields(faults.FaultSchedule)}
+    known = {field.name for field in fields(faults.FaultSchedule)}
     if unknown := set(data) - known:
         raise UserMistake(f"a fault plan has no {sorted(unknown)}; it has {sorted(known)}")
     rest = {name: data[name] for name in known - {"rules", "rates", "webhooks"} if name in data}

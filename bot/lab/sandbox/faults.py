@@ -228,7 +228,7 @@ def dependabot_fails(schedule: FaultSchedule, moment: int) -> bool:
 _NATIVE = re.compile(r"/issues/[0-9]+/(?:sub_issues?|parent|dependencies/\w+)(?:/|$)|/pin$")
 
 
-def missing(schedule: FaultSchedule, path: str) -> bool:
+def is_endpoint_missing(schedule: FaultSchedule, path: str) -> bool:
     """Whether this GitHub is too old to have such an endpoint."""
     if schedule.reactions_missing and "/reactions" in path:
         return True

@@ -180,7 +180,7 @@ class World:
         found = route_of(request.method, path)
         if found is None:
             raise Refusal(404, f"The sandbox does not have {request.method} {request.path}")
-        if faults.missing(self.faults, path):
+        if faults.is_endpoint_missing(self.faults, path):
             raise not_found()
         route, args = found
         if isinstance(caller, AsUser):

@@ -18,5 +18,5 @@ def respond(world: World, request: Request, now: Instant, kill: Kill | None) -> 
             view, status = view.with_mistake(str(wrong)), 422
         else:
             return Response(303, {"location": "/break"}, b"")
-    page = pages.breaking(view, world.faults, killable=kill is not None)
+    page = pages.render_faults_page(view, world.faults, killable=kill is not None)
     return Response(status, {"content-type": "text/html; charset=utf-8"}, page.encode())

@@ -99,10 +99,10 @@ def replicas(view: View) -> str:
     return _page("replicas.html", view)
 
 
-def breaking(view: View, plan: FaultSchedule, *, killable: bool) -> str:
+def render_faults_page(view: View, schedule: FaultSchedule, *, killable: bool) -> str:
     """What can be broken, and what is broken at the moment."""
-    wait = max(0, plan.down_until - view.now) // 1000
-    return _page("breaking.html", view, lost=plan.drop_next, wait=wait, killable=killable)
+    wait = max(0, schedule.down_until - view.now) // 1000
+    return _page("breaking.html", view, lost=schedule.drop_next, wait=wait, killable=killable)
 
 
 def registering(view: View, manifest: Mapping[str, Any], fields: Mapping[str, str]) -> str:
