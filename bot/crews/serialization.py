@@ -16,6 +16,8 @@ MAX_JSON_LENGTH = 1_000_000
 
 _MAX_ERROR_LENGTH = 200
 """The maximum length of an error, which may quote a value."""
+_PADDING = " " * 6
+"""msgspec looks six characters ahead for an emoji's second half. If the text ends there, it reports a truncation."""
 _KEYS_WRITTEN_WHEN_EMPTY = frozenset(
     {
         *("omitted", "ticked", "refers", "under", "pull_request", "body"),  # of briefs
@@ -72,8 +74,7 @@ def parse_dataclass[Noun](kind: type[Noun], text: str) -> Noun:
     if len(text) > MAX_JSON_LENGTH:
         raise MalformedJson(f"$: expected at most {MAX_JSON_LENGTH} characters, found {len(text)}")
     try:
-        # Without the spaces, half an emoji just before the end would be reported as a truncated answer.
-        return msgspec.json.decode(text + " " * len(r"\ude00"), type=kind)
+        return msgspec.json.decode(text + _PADDING, type=kind)
     except msgspec.ValidationError as error:
         raise MalformedJson(truncate_line(str(error), _MAX_ERROR_LENGTH)) from None
     except (msgspec.DecodeError, UnicodeError, RecursionError) as error:
