@@ -16,7 +16,8 @@ That is a Chinese character and then a lone one of an Indian script, or CR LF, w
 _SWAPPED_LINE_FEED = "\u0a00"
 """A line feed of UTF-16 that was read in the other byte order. It is no character."""
 _UTF8_TAIL = re.compile(
-    rb"[^\0\n]{3}(?:\r?\n)+\Z|\0(?=[^\0]*[A-Za-z=:# -]{2})(?:[\s!-~]|[\xc2-\xf4][\x80-\xbf]+){5,}+\Z"
+    rb"(?:[^\0\n]{3}|(?:\n\0|\0\n)[!-~])(?:\r?\n)+\Z"
+    rb"|\0(?=[^\0]*[A-Za-z=:# -]{2})(?:[\s!-~]|[\xc2-\xf4][\x80-\xbf]+){5,}+\Z"
 )
 """Matches a line or words in UTF-8 at the end of a file in UTF-16. Fewer bytes may well be real Chinese."""
 _CARRIAGE_RETURN_LINE_END = re.compile(r"\r\n?")

@@ -125,6 +125,8 @@ def test_utf16_lines_appended_by_powershell_are_decoded_in_a_repositorys_file(fi
         (b"A=1\n" + "B=Zoë\r\n".encode("utf-16"), 2),
         ("A=1\r\n".encode("utf-16") + "B=Zoë!é\n".encode(), 2),
         ("A=1\r\n".encode("utf-16") + b"PORT=1", 2),
+        ("A=1\r\n".encode("utf-16") + b"#\n", 2),
+        ("\ufeffA=1\n".encode("utf-16-be") + b"}\n", 2),
         ("A=1\r\nB=2".encode("utf-16") + b"\r\n", 2),
         ("A=1\r\nB=2".encode("utf-16") + b"PORT=300", 2),
         ("\ufeffA=1\nB=“x”".encode("utf-16-be") + b"C=3\n", 2),
