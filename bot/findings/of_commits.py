@@ -100,7 +100,9 @@ def list_test_findings(commits: Sequence[JudgedCommit]) -> list[Finding]:
         kinds.append(FindingKind.ONLY_IN_WORKSPACE)
     # A commit that was reported twice gives each finding once.
     of_commits = {
-        (row.commit, kind): Finding(kind, commit=row) for row in commits if (kind := _judge_earlier_tests(row, commits))
+        (row.commit, kind): Finding(kind, commit=_remove_restored_tests(row, commits[position + 1 :]))
+        for position, row in enumerate(commits)
+        if (kind := _judge_earlier_tests(row, commits))
     }
     of_work = (Finding(kind, is_about_copy=last.overwritten_paths is not None) for kind in kinds)
     findings = [*_list_gap_findings(commits), *of_commits.values(), *of_work]
@@ -218,6 +220,15 @@ def _judge_earlier_tests(row: JudgedCommit, commits: Sequence[JudgedCommit]) -> 
     if (has_lower_count and not has_new_failures) or _lacks_tests(row, commits):
         return FindingKind.FEWER_TESTS
     return None if row.check.outcome in _KNOWN_OUTCOMES else FindingKind.EARLIER_TESTS_UNKNOWN
+
+
+def _remove_restored_tests(row: JudgedCommit, later_commits: Sequence[JudgedCommit]) -> JudgedCommit:
+    """Return ``row`` without those of its lost tests that one of the ``later_commits`` has brought back."""
+    restored = {name for later in later_commits if later.check for name in later.check.restored_tests}
+    if not (restored and row.proof and row.check):
+        return row
+    check = replace(row.check, lost_tests=tuple(name for name in row.check.lost_tests if name not in restored))
+    return replace(row, proof=replace(row.proof, earlier_tests=check))
 
 
 def _lacks_tests(row: JudgedCommit, commits: Sequence[JudgedCommit]) -> bool:

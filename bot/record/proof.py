@@ -78,6 +78,8 @@ class EarlierTestsCheck(Record):
     """How many tests fail in the failed commands of the commit's own run, which ``after`` leaves out."""
     own_removed_count: int = 0
     """How many passing tests in ``before`` may go, since the issue itself or the reverted work had added them."""
+    restored_tests: tuple[str, ...] = ()
+    """The ``lost_tests`` of earlier commits that this one has again, while others of them are still gone."""
 
 
 class BaseComparison(Record):

@@ -153,6 +153,15 @@ def test_work_with_old_failures_is_not_said_to_pass_its_tests(language, claim):
         assert split_checking_commands(["make"], work) == ((["make"], []) if is_green else ([], ["make"]))
 
 
+def test_lost_test_that_a_repair_brought_back_is_no_longer_listed():
+    work = commit("pass", lost_tests=("test_vat", "test_net"))
+    repair = replace(commit("pass", restored_tests=("test_net",)), commit="1", is_repair=True)
+
+    reason = word_verdict(list_commit_findings([work, repair]), Language.ENGLISH).reasons[0]
+
+    assert [name for detail in reason.details for name in detail.names] == ["test_vat"]
+
+
 def test_unchecked_command_is_not_among_those_that_passed_even_if_its_name_was_cut():
     work = compared(unchecked_commands=("make lint", "npm run ty…", "x" * 550))
     commands = ["make", "make lint", "make lint (in web)", "npm run types", "x" * 500]

@@ -5,6 +5,8 @@ from copy import replace
 import pytest
 
 from bot.basics.errors import Outage
+from bot.findings.judged_commit import JudgedCommit
+from bot.record.proof import CommitProof, EarlierTestsCheck, EarlierTestsOutcome
 from bot.runner.testing.earlier_tests import check as check_module
 from bot.runner.testing.earlier_tests.starts import StartFinder
 from bot.runner_api.runs import JointBranchTarget
@@ -105,6 +107,22 @@ async def test_repair_ends_a_warning_about_a_lost_test_only_by_bringing_it_back(
     check = await check_work(attempt, runs, ["weak"], repair_number=1, weakening_commits=("weak",))
 
     assert (check.restored_commits, check.lost_tests) == (restored, lost)
+
+
+async def test_repair_that_brings_back_one_of_two_lost_tests_records_it(attempt, monkeypatch):
+    async def read_suite(git, before, commit, commands):
+        suite = await attempt.repository.read_earlier_suite(git, before, commit, commands)
+        names = {"weak": "bc", "built work": "b"}.get(commit, "") if before == "strong" else ""
+        return replace(suite, lost_tests=tuple(WrittenTest("test_a.py", name, "") for name in names))
+
+    monkeypatch.setattr(check_module, "read_earlier_suite", read_suite)
+    attempt.repository.starts["weak"] = ["strong"]
+    loss = EarlierTestsCheck(EarlierTestsOutcome.PASS, lost_tests=("test_a.py::b", "test_a.py::c"))
+    job = {"weakening_commits": ("weak",), "judged_commits": (JudgedCommit(1, "weak", CommitProof(loss)),)}
+
+    check = await check_work(attempt, {"work": "+a +c", "strong on weak": "+a +b +c"}, ["weak"], **REPAIR, **job)
+
+    assert (check.restored_commits, check.restored_tests) == ((), ("test_a.py::c",))
 
 
 async def test_tests_of_a_dropped_issue_are_not_missed(attempt, monkeypatch):

@@ -222,9 +222,11 @@ class WorkChecker:
         still_lost: list[str] = []
         for start in starts:
             before = await self._starts.add_base(start)
-            still_gone = await self._list_tests_still_gone(start, weakening, before)
+            removed = (await self._checker.read_suite(start, weakening)).lost_tests
+            still_gone = await self._list_tests_still_gone(removed, before)
             if still_gone and not await self._has_broken_tests(start, weakening):
-                return check
+                names = self._name_restored_tests(weakening, removed, still_gone)
+                return replace(check, restored_tests=(*check.restored_tests, *names))
             removable = (
                 await self._history.read_removable_tests(start, until=weakening) if self._history else OwnTests()
             )
@@ -245,12 +247,23 @@ class WorkChecker:
                 check = _excuse_weakened_tests(check, undone)
         return check
 
-    async def _list_tests_still_gone(self, start: str, weakening: str, before: str) -> list[WrittenTest]:
-        """Return the tests that ``weakening`` has removed, and that the commit has not brought back."""
-        then = await self._checker.read_suite(start, weakening)
+    async def _list_tests_still_gone(self, removed: Sequence[WrittenTest], before: str) -> list[WrittenTest]:
+        """Return those of the ``removed`` tests of ``before`` that the commit has not brought back."""
         now = await self._checker.read_suite(before, self._commit)
         still_lost = {(test.path, test.name) for test in now.lost_tests}
-        return [test for test in then.lost_tests if (test.path, test.name) in still_lost]
+        return [test for test in removed if (test.path, test.name) in still_lost]
+
+    def _name_restored_tests(
+        self, weakening: str, removed: Sequence[WrittenTest], still_gone: Sequence[WrittenTest]
+    ) -> list[str]:
+        """Return the names under which the proof of ``weakening`` lists the ``removed`` tests that are back."""
+        commits = self._spec.judged_commits if self._spec else ()
+        names = (name for row in commits if row.commit == weakening and row.check for name in row.check.lost_tests)
+        return [
+            name
+            for name in names
+            if any(test.has_name(name) for test in removed) and not any(test.has_name(name) for test in still_gone)
+        ]
 
     async def _has_broken_tests(self, start: str, weakening: str) -> bool:
         check = await self._single_run_checker.check(start, weakening, RunReport())
