@@ -133,7 +133,7 @@ ROWS = {
 
 
 def add_uv_to_path() -> dict[str, str]:
-    folders = (str(ROOT / ".venv" / "uv" / "bin"), os.environ["PATH"])
+    folders = (str(ROOT / ".venv" / "bin"), os.environ["PATH"])
     return os.environ | {"PATH": os.pathsep.join(folders)}
 
 

@@ -35,7 +35,7 @@ def install_agent(home, program):
     options = {"symlinks": True, "copy_function": link_or_copy}
     shutil.copytree(AGENTS / "runtime", home / NODE, **options)
     (home / ".local/bin").mkdir(parents=True)
-    link_or_copy(Path(sys.prefix, "uv/bin/uv"), home / ".local/bin/uv")
+    link_or_copy(Path(sys.prefix, "bin/uv"), home / ".local/bin/uv")
     name = program.rstrip("2")
     if name == "aider":
         shutil.copytree(AGENTS / "aider", home / AIDER, **options)
