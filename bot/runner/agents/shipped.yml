@@ -86,6 +86,7 @@ qwen:
   command: [qwen, --acp, "--exclude-tools=ask_user_question,enter_plan_mode,loop_wakeup,cron_create,agent,monitor"]
   acp: true
   variables: [OPENAI_API_KEY, OPENAI_BASE_URL, OPENAI_MODEL]
+  environment: {QWEN_CODE_LEGACY_MCP_BLOCKING: "1"} # or it may begin before the tools of ecos have started
   agent_paths:
     read: [~/.qwen/settings.json, ~/.qwen/.env, ~/.qwen/QWEN.md, ~/.qwen/commands, ~/.qwen/skills]
     write: [~/.qwen/oauth_creds.json]
