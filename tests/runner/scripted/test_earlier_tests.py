@@ -7,11 +7,15 @@ import pytest
 from bot.basics.errors import Outage
 from bot.findings.judged_commit import JudgedCommit
 from bot.record.proof import CommitProof, EarlierTestsCheck, EarlierTestsOutcome
+from bot.record.reverts import RevertTask
+from bot.runner.attempt import work_tests
 from bot.runner.testing.earlier_tests import check as check_module
+from bot.runner.testing.earlier_tests.runs import CommitRuns
 from bot.runner.testing.earlier_tests.starts import StartFinder
+from bot.runner.testing.earlier_tests.work_check import WorkChecker
 from bot.runner_api.runs import JointBranchTarget
 from bot.toolchains.earlier_suite.lost_tests import WrittenTest
-from tests.runner.scripted.repository import returning
+from tests.runner.scripted.repository import read_run, returning
 
 pytestmark = pytest.mark.anyio
 REPAIR = {"repair_number": 1}
@@ -129,6 +133,20 @@ async def test_tests_of_a_dropped_issue_are_not_missed(attempt, monkeypatch):
     monkeypatch.setattr(StartFinder, "remove_issue", returning("base"))
     check = await check_work(attempt, {"tip on work": "+a -b"}, ["tip"], repair_number=1, issue_to_revert=3)
     assert check.outcome == "not-needed"
+
+
+@pytest.mark.parametrize(("with_the_work", "counts"), [("+a +b +c", (3, 1)), ("+a", (1, 0))])
+async def test_revert_may_remove_the_cases_that_the_work_added_as_data(attempt, monkeypatch, with_the_work, counts):
+    """No test's text goes with such a case, so only the counts show it."""
+    monkeypatch.setattr(StartFinder, "remove_merges", returning("reverted"))
+    runs = {"base": read_run(with_the_work), "reverted": read_run("+a +b")}
+    monkeypatch.setattr(CommitRuns, "recall_run", lambda _, commit: returning(runs[commit])())
+    revert = RevertTask("main", ())
+    monkeypatch.setattr(work_tests, "WorkChecker", lambda spec, *rest: WorkChecker(replace(spec, revert=revert), *rest))
+
+    check = await check_work(attempt, {}, ["base"])
+
+    assert (check.before.passed, check.own_removed_count) == counts
 
 
 async def test_repair_is_checked_although_the_built_commit_is_the_one_that_the_agent_has_made(attempt, monkeypatch):

@@ -109,25 +109,17 @@ class WorkChecker:
         return check if start == unreverted_start else await self._count_reverted_tests(check, unreverted_start)
 
     async def _count_reverted_tests(self, check: EarlierTestsCheck, start: str) -> EarlierTestsCheck:
-        """Give a revert's ``check`` the counts of ``start``, which still has the tests that may go with the work."""
-        if not self._checker.removable_tests.tests:
-            return await self._count_restored_tests(check, start)
-        run = await self._find_run(start) if check.before else None
-        counts = get_counts(run.report) if run and run.is_complete else None
-        if not (counts and check.before):
+        """Give a revert's ``check`` the counts of ``start``, which has the work, and excuse the tests of that work."""
+        removes_written_tests = bool(self._checker.removable_tests.tests)
+        # If the counts differ without a cause in the texts of tests, the revert may have lost some, so they are kept.
+        if not check.before or not (removes_written_tests or check.before == check.after):
             return check
+        run = await self._find_run(start) if removes_written_tests else await self._runs.recall_run(start)
+        counts = get_counts(run.report) if run and run.is_complete else None
+        if counts is None:
+            return check if removes_written_tests else replace(check, before=None)
         reverted_count = max(0, counts.passed - check.before.passed)
         return replace(check, before=counts, own_removed_count=check.own_removed_count + reverted_count)
-
-    async def _count_restored_tests(self, check: EarlierTestsCheck, start: str) -> EarlierTestsCheck:
-        """Take the earlier counts from ``start``, which lacks the tests that the revert brings back.
-
-        If the counts differ already, the revert may have lost tests, so they are kept.
-        """
-        if check.before != check.after:
-            return check
-        run = await self._runs.recall_run(start)
-        return replace(check, before=get_counts(run.report) if run and run.is_complete else None)
 
     async def _read_added_tests(self, changes: Sequence[MergedChange]) -> OwnTests:
         """Return the tests that the merged ``changes`` have added, which are those that taking them back loses."""
