@@ -9,35 +9,9 @@ import pytest
 from tests.tidy_harness import ROOT
 
 PLACES: dict[str, tuple[str, ...]] = {
-    "order": (
-        "cli/plans/orders.py",
-        "cli/plans/proposal_summary.py",
-        "features/agents/batches/",
-        "features/agents/orders/",
-        "features/agents/proposals/kept_repositories.py",
-        "features/agents/split/approval.py",
-        "features/agents/split/batch_proposal.py",
-        "features/oversight/awareness/needs.py",
-        "state/feature_tables/orders.py",
-        "work/requests.py",
-    ),
-    "round": (
-        "features/agents/orders/",
-        "features/agents/plan_files/service/typed.py",
-        "state/feature_tables/orders.py",
-        "work/requests.py",
-    ),
-    "look": (
-        "cli/plans/split_sentence.py",
-        "features/agents/looks/",
-        "features/agents/orders/",
-        "features/agents/plan_files/arguments.py",
-        "record/looks.py",
-        "runner/folder.py",
-        "runner/jobs/kinds/look.py",
-        "runner/looks/",
-        "runner_api/looks.py",
-    ),
+    "order": ("features/agents/recurring_changes/commands.py",),
+    "round": (),
+    "look": ("runner/jobs/kinds/look.py",),
     "hold": (
         "config/file_keys.py",
         "features/agents/claims/",
@@ -51,7 +25,7 @@ PLACES: dict[str, tuple[str, ...]] = {
     ),
     "finding": (
         "features/agents/repairs/findings.py",
-        "features/agents/split/wishes/planning.py",
+        "features/agents/split/plan_feedback/planning.py",
         "features/agents/tools/findings.py",
         "features/oversight/review/",
         "features/pulls/merging/findings/",
@@ -75,16 +49,17 @@ PLACES: dict[str, tuple[str, ...]] = {
         "webhooks/",
     ),
 }
-"""The files and folders of ``bot/`` in which each word has the meaning of the glossary.
+"""The files and folders of ``bot/`` in which each word has its one meaning.
 
-Released names, such as the field ``order`` of a job or the kind ``head-test-ordered``, need no exception: only
+The command ``/ecos orders`` and the job ``look`` take their released names from a class and a module.
+Other released names, such as the field ``order`` of a job or the kind ``head-test-ordered``, need no exception: only
 fields and strings have them.
 """
 
 OTHER_WORDS = {
-    "order": "sequence, input, request or command",
-    "round": "tick, pass, try or iteration",
-    "look": "poll, read, visit or inspect",
+    "order": "recurring change, sequence, input, request or command",
+    "round": "occurrence, tick, pass, try or iteration",
+    "look": "preview, poll, read, visit or inspect",
     "hold": "halt, stop, pause, keep or has",
     "finding": "ruling, diagnosis, obstacle, problem, observation or result",
     "delivery": "pushed commit or message",
@@ -136,10 +111,10 @@ def iter_uses(word: str) -> Iterator[tuple[str, str]]:
 
 
 @pytest.mark.parametrize("word", PLACES)
-def test_word_of_the_glossary_names_nothing_outside_its_places(word: str) -> None:
+def test_word_with_one_meaning_names_nothing_outside_its_places(word: str) -> None:
     strays = [f"{path}: {name}" for path, name in iter_uses(word) if not path.startswith(PLACES[word])]
 
-    assert strays == [], f"Say {OTHER_WORDS[word]}. If the glossary's {word} is meant, add the file to PLACES."
+    assert strays == [], f"Say {OTHER_WORDS[word]}. If the word has its meaning there, add the file to PLACES."
 
 
 @pytest.mark.parametrize("word", PLACES)

@@ -3,7 +3,7 @@
 from collections.abc import Awaitable, Callable
 
 from bot.api.attributed_text import AttributedText, TextTrustChecker
-from bot.api.remarks import ThreadReader, has_words_for_thread, list_remarks, strip_remarks_for_others
+from bot.api.feedback import ThreadReader, has_words_for_thread, list_feedback, strip_feedback_for_others
 from bot.basics.errors import Outage
 from bot.basics.record import Record, replace
 from bot.basics.vocabulary import CommentId, InstallationId, Instant, IssueId
@@ -45,7 +45,7 @@ class ListedComment(Record):
         """Return the comment's text with its origin, and without the remarks for other items."""
         passage = await passages.attribute_comment(self.item, self.body, self.author, self.at, *self.editors)
         passage = passage.remove_foreign_markup()  # A cut could turn what was hidden into text.
-        text = strip_remarks_for_others(passage.source or "", self.item, passages.state, self.reader)
+        text = strip_feedback_for_others(passage.source or "", self.item, passages.state, self.reader)
         return replace(passage, source=text)
 
     async def read_maintainer_text(self, passages: TextTrustChecker) -> str | None:
@@ -76,7 +76,7 @@ def is_worth_reading(comment: AnyComment, thread: IssueId, state: State, reader:
         return False
     text = comment.body or ""
     # Only a single command is left out of a thread, and the remarks that requests deliver.
-    has_several_lines = "\n" in text.strip() and not list_remarks(text, thread, state)
+    has_several_lines = "\n" in text.strip() and not list_feedback(text, thread, state)
     return has_several_lines or has_words_for_thread(text, thread, state, reader)
 
 
@@ -99,15 +99,15 @@ def has_words_of_person(
     state: State,
     reader: ThreadReader | None = None,
     *,
-    counts_remarks: bool,
+    counts_feedback: bool,
     counts_thanks: bool = True,
 ) -> bool:
     """Return whether a person says something in ``text`` besides commands.
 
-    With ``counts_remarks``, a remark for the item of ``thread`` counts too, since ecos may have refused it.
+    With ``counts_feedback``, a remark for the item of ``thread`` counts too, since ecos may have refused it.
     """
     return is_by_person(text) and has_words_for_thread(
-        text, thread, state, reader, counts_remarks=counts_remarks, counts_thanks=counts_thanks
+        text, thread, state, reader, counts_feedback=counts_feedback, counts_thanks=counts_thanks
     )
 
 

@@ -279,7 +279,7 @@ class Bot:
         self.runs = RunService(calls, self.claims, messaging.tokens, messaging.group, leader)
         self.runs.known_runners.list_refused_clients = self._versions.list_refused
         self.preflight = PreflightService(self.runs, leader)
-        self._ports.job_board.proposal_checker = ThreadChecks(self.preflight, access, self._ports)
+        self._ports.job_board.draft_checker = ThreadChecks(self.preflight, access, self._ports)
         self.staffing = StaffingService(WorkerRoster(calls, access), self.planner)
         self._session_endpoint = SessionEndpoint(self.sessions, calls, access, messaging.tokens)
         parts = [

@@ -39,16 +39,16 @@ def _find_keys_of_listed_items(commands: tuple[ParsedLine, ...]) -> set[str]:
     return {command.key for command in commands if count_by_line[command.start] > 1}
 
 
-def find_reworded_remarks(commands: tuple[ParsedLine, ...], before: tuple[ParsedLine, ...]) -> tuple[ParsedLine, ...]:
+def find_reworded_feedback(commands: tuple[ParsedLine, ...], before: tuple[ParsedLine, ...]) -> tuple[ParsedLine, ...]:
     """Return those ``commands`` that were there ``before``, and whose remark now has other words."""
     old_keys = {command.key for command in before}
-    old_remarks = {_identify_remark(command) for command in before}
+    old_feedback = {_identify_feedback(command) for command in before}
     return tuple(
-        command for command in commands if command.key in old_keys and _identify_remark(command) not in old_remarks
+        command for command in commands if command.key in old_keys and _identify_feedback(command) not in old_feedback
     )
 
 
-def _identify_remark(command: ParsedLine) -> tuple[str, str]:
+def _identify_feedback(command: ParsedLine) -> tuple[str, str]:
     words = command.remark.words if command.remark else None
     return command.key, _normalize_line(words.words) if words else ""
 

@@ -34,7 +34,7 @@ def format_label_options(option: str, names: tuple[str, ...]) -> CanonicalWords:
     return tuple(word for name in names for word in (option, f"'{name}'" if '"' in name else f'"{name}"'))
 
 
-def format_remark_argument(value: CommandText | None) -> CanonicalWords:
+def format_feedback_argument(value: CommandText | None) -> CanonicalWords:
     return () if value is None else (value.words,)
 
 
@@ -43,7 +43,7 @@ def format_source_argument(source: ItemMention | None) -> CanonicalWords:
 
 
 def format_together_option(together: bool | None) -> str | None:
-    """Return the option that chooses or declines a joint run, or None if there is no choice."""
+    """Return the option that chooses or declines a shared run, or None if there is no choice."""
     if together is None:
         return None
     return "--together" if together else "--no-together"

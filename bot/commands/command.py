@@ -67,7 +67,7 @@ def list_command_mentions(command: Command | CommandMistake) -> Iterator[ItemMen
 
 
 def has_free_text(command: Command | CommandMistake) -> bool:
-    """Return whether ``command`` passes on words as they were typed, such as a reason or a wish."""
+    """Return whether ``command`` passes on words as they were typed, such as a reason or feedback."""
     return any(isinstance(argument, CommandText) for argument in _list_arguments(command))
 
 

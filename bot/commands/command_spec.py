@@ -10,8 +10,8 @@ from bot.basics.vocabulary import Language, Permission
 from bot.commands.arguments import ArgumentParser, ArgumentSlot, ParsedArguments
 from bot.commands.canonical import CanonicalWords
 from bot.commands.command import Command
+from bot.commands.feedback import FeedbackOpening
 from bot.commands.french_names import FRENCH_NAMES
-from bot.commands.remarks import RemarkOpening
 from bot.text.templates import Markdown, MessageTemplates
 
 
@@ -71,7 +71,7 @@ class CommandSpec[AnyCommand: Command](Record):
     places: frozenset[CommandPlace] = EVERYWHERE
     read: Callable[[ArgumentParser], AnyCommand] | None = None
     """Parses a command that has options of its own, in place of ``build``. Such a command may end in free text."""
-    open_remark: Callable[[AnyCommand], RemarkOpening] | None = None
+    open_remark: Callable[[AnyCommand], FeedbackOpening] | None = None
     """For a command whose words go on in the lines below it: returns its item and the words in its own line."""
     only_asks: Callable[[AnyCommand], bool] = lambda _: False
     """Returns whether this form of an acting command only answers. Such forms need only read rights."""

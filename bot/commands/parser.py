@@ -21,10 +21,10 @@ from bot.commands.catalogue import (
 )
 from bot.commands.command import Command, CommandMistake, CommandText, Help, has_free_text
 from bot.commands.command_spec import CommandSpec
+from bot.commands.feedback import FeedbackOpening, FeedbackSpan, find_feedback
 from bot.commands.hints import suggest_command
 from bot.commands.item_lists import MAX_ITEMS_PER_LINE, expand_item_lists, is_bare_pair
 from bot.commands.reading_words import COMMANDS_BY_READING_WORD
-from bot.commands.remarks import Remark, RemarkOpening, find_remarks
 from bot.commands.terminal_commands import TERMINAL_ONLY_COMMANDS
 from bot.commands.words import (
     CommandWord,
@@ -76,7 +76,7 @@ class ParsedLine(Record):
     end: int
     key: str
     """The canonical form of the line. Lines with the same key mean the same."""
-    remark: Remark | None = None
+    remark: FeedbackSpan | None = None
     """The remark that the line begins, with the lines that belong to it."""
 
 
@@ -95,16 +95,16 @@ def parse_commands(source: str | MarkdownDocument, grammar: GrammarSettings) -> 
         _build_mistake_line(document.source, span, _build_mistake(MistakeKind.READ_IN_PART, *span))
         for span in unread_spans
     ]
-    return _add_remarks(parsed, document.source, grammar)
+    return _add_feedback(parsed, document.source, grammar)
 
 
-def _add_remarks(lines: Sequence[ParsedLine], source: str, grammar: GrammarSettings) -> tuple[ParsedLine, ...]:
-    openings = {(line.start, line.end): opening for line in lines if (opening := _open_remark(line, source, grammar))}
-    remarks = find_remarks(source, [(line.start, line.end) for line in lines], openings)
-    return tuple(replace(line, remark=remarks.get((line.start, line.end))) for line in lines)
+def _add_feedback(lines: Sequence[ParsedLine], source: str, grammar: GrammarSettings) -> tuple[ParsedLine, ...]:
+    openings = {(line.start, line.end): opening for line in lines if (opening := _open_feedback(line, source, grammar))}
+    feedback_items = find_feedback(source, [(line.start, line.end) for line in lines], openings)
+    return tuple(replace(line, remark=feedback_items.get((line.start, line.end))) for line in lines)
 
 
-def _open_remark(line: ParsedLine, source: str, grammar: GrammarSettings) -> RemarkOpening | None:
+def _open_feedback(line: ParsedLine, source: str, grammar: GrammarSettings) -> FeedbackOpening | None:
     command = line.command
     if isinstance(command, CommandMistake):
         # A line that is refused for its form does not run, but its words must not pass for a plain comment.
@@ -112,8 +112,8 @@ def _open_remark(line: ParsedLine, source: str, grammar: GrammarSettings) -> Rem
         command = _parse_command_line(strip_hidden_characters(beginning).strip(), line.start, grammar)[0]
     if isinstance(command, CommandMistake):
         return None
-    open_remark = get_command_spec(command).open_remark
-    return open_remark(command) if open_remark else None
+    open_feedback = get_command_spec(command).open_remark
+    return open_feedback(command) if open_feedback else None
 
 
 def parse_terminal_command(argv: Sequence[str], grammar: GrammarSettings) -> Command | CommandMistake:

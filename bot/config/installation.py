@@ -12,7 +12,7 @@ from bot.basics.errors import Misconfigured
 from bot.config.folder import get_bot_address_path, get_ledger_path, get_settings_path, is_folder_of_server
 from bot.config.plain_text import read_text
 from bot.config.settings_file import read_settings_file
-from bot.config.variables import BUBBLEWRAP_VARIABLE, DEFAULT_DATA_DIR, is_in_practice
+from bot.config.variables import BUBBLEWRAP_VARIABLE, DEFAULT_DATA_DIR, is_in_sandbox
 from bot.system.files import replace_file
 from bot.system.places import get_state_folder
 from bot.system.private_files import has_trusted_owner, is_writable_by_others, make_private_folder, write_private_file
@@ -94,7 +94,7 @@ def read_bubblewrap_choice(settings: Mapping[str, str]) -> str:
     """
     choice = settings.get(BUBBLEWRAP_VARIABLE, "").strip()
     names_own_bot = any(settings.get(name, "").strip() for name in _CLIENT_VARIABLES)
-    if choice or not names_own_bot or is_in_practice(settings):
+    if choice or not names_own_bot or is_in_sandbox(settings):
         return choice
     folder = find_installation(settings)
     return read_settings_file(folder).get(BUBBLEWRAP_VARIABLE, "").strip() if folder else ""

@@ -9,7 +9,7 @@ from bot.config.values import parse_yes_or_no, validate_http_url
 
 ARXIV_API = "https://export.arxiv.org/api/query"
 CROSSREF_API = "https://api.crossref.org"
-STAND_INS_PATH = "/_stand-ins"
+FAKES_PATH = "/_stand-ins"
 """The path under which the sandbox serves its simulated arXiv and Crossref."""
 
 
@@ -25,14 +25,14 @@ class ResearchSettings(Record):
     """The timeout of one request, in seconds."""
 
     @property
-    def uses_stand_ins(self) -> bool:
+    def uses_fakes(self) -> bool:
         """Whether one of the addresses is that of a simulated service in the sandbox."""
-        return STAND_INS_PATH in self.arxiv + self.crossref
+        return FAKES_PATH in self.arxiv + self.crossref
 
 
 def build_sandbox_research_settings(sandbox_url: str) -> ResearchSettings:
     """Return settings that use the simulated arXiv and Crossref of the sandbox at ``sandbox_url``."""
-    return ResearchSettings(f"{sandbox_url}{STAND_INS_PATH}/arxiv", f"{sandbox_url}{STAND_INS_PATH}/crossref")
+    return ResearchSettings(f"{sandbox_url}{FAKES_PATH}/arxiv", f"{sandbox_url}{FAKES_PATH}/crossref")
 
 
 def read_research_settings(variables: Mapping[str, str]) -> ResearchSettings:

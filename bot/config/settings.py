@@ -38,7 +38,7 @@ from bot.config.variables import (
     REVIEWER_VARIABLE,
     VARIABLES,
     get_data_dir,
-    is_in_practice,
+    is_in_sandbox,
     read_variables_with_defaults,
 )
 from bot.crews.settings import CrewSettings
@@ -178,7 +178,7 @@ def read_settings(
         policy_file=Path(policy_path) if policy_path else None,
         pbft=pbft,
         poll=poll,
-        is_practice=is_in_practice(environment),
+        is_practice=is_in_sandbox(environment),
         planning_profile=errors.try_parse(_parse_profile_name, PLANNER_VARIABLE, variables[PLANNER_VARIABLE]),
         may_planner_write_drafts=errors.try_parse(
             parse_yes_or_no, PLANNER_DRAFTS_VARIABLE, variables[PLANNER_DRAFTS_VARIABLE]

@@ -14,7 +14,7 @@ GITHUB_API = "https://api.github.com"
 DEFAULT_DATA_DIR = ".ecos"
 DEMO_CONFIG_VARIABLE = "ECOS_DEMO_CONFIG"
 """The folder with a demo's scripted profile and accepted test commands. Only ecos sets this."""
-PRACTICE_COMMAND = "ecos sandbox --up"
+SANDBOX_COMMAND = "ecos sandbox --up"
 PLANNER_VARIABLE = "ECOS_PLANNER"
 PLANNER_DRAFTS_VARIABLE = "ECOS_PLANNER_DRAFTS"
 AGENT_VARIABLE = "ECOS_AGENT"
@@ -135,11 +135,11 @@ def is_credential(name: str, value: str) -> bool:
     return bool(CREDENTIAL_NAME.fullmatch(name) or _GITHUB_TOKEN_PATTERN.search(value))
 
 
-def is_in_practice(environment: Mapping[str, str]) -> bool:
+def is_in_sandbox(environment: Mapping[str, str]) -> bool:
     """Return whether these are the variables of a simulation, which ``ecos up`` and ``ecos run`` pass over."""
     return bool(environment.get(DEMO_CONFIG_VARIABLE))
 
 
 def get_start_command(environment: Mapping[str, str]) -> str:
     """Return the command that starts this ecos again, and takes ``--agent``."""
-    return PRACTICE_COMMAND if is_in_practice(environment) else "ecos up"
+    return SANDBOX_COMMAND if is_in_sandbox(environment) else "ecos up"

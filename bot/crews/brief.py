@@ -12,7 +12,7 @@ from enum import StrEnum
 from typing import NamedTuple
 
 from bot.basics.vocabulary import FactId, IssueId, ItemState, Language, Relation, Visibility
-from bot.crews.proposal import IssueAtWork, SplitInstructions
+from bot.crews.split_draft import IssueAtWork, SplitInstructions
 from bot.record.draft import DraftPurpose
 
 MAX_FACT_TEXT_LENGTH = 240
@@ -172,7 +172,7 @@ class Brief:
 
     @property
     def issues_at_work(self) -> tuple[IssueAtWork, ...]:
-        """The plan's open issues, if the split is for a wish that the planner may send to them."""
+        """The plan's open issues, if the split is for feedback that the planner may send to them."""
         return self.wish.issues_at_work if self.wish else ()
 
 

@@ -126,12 +126,12 @@ def build_crew_result(
 ) -> Finished:
     """Build the result of a crew run from the steps that are ``done``.
 
-    The result has a split's last proposal, or the crew's confirmed pairs, even if there are none or a second
+    The result has a split's last draft, or the crew's confirmed pairs, even if there are none or a second
     pass failed. Only if the model has judged nothing, it has the pairs with similar words.
     """
     error_line = error_message and " ".join(error_message.split())[:MAX_ERROR_LENGTH]
-    if brief.text and (proposal := split.find_last_proposal(done)):
-        return Finished((), DraftAuthorKind.CREW, error_line, proposal=proposal)
+    if brief.text and (draft := split.find_last_draft(done)):
+        return Finished((), DraftAuthorKind.CREW, error_line, proposal=draft)
     if brief.search_language and done:
         return Finished((), DraftAuthorKind.CREW, error_line)
     pairs = None if brief.text else collect_confirmed_pairs(done)

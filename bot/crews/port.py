@@ -9,7 +9,7 @@ from typing import Protocol
 
 from bot.basics.vocabulary import DraftId
 from bot.crews.brief import Brief, Explanation, PlanWorkPair
-from bot.crews.proposal import LookupQuestion, Proposal
+from bot.crews.split_draft import LookupQuestion, SplitDraft
 from bot.record.draft import CrewFault, DraftAuthorKind, ModelUsage
 
 
@@ -66,7 +66,7 @@ class CrewRequest:
 
 @dataclass(frozen=True, slots=True)
 class Finished:
-    """The result of a crew's request: the pairs or the proposal, and what went wrong if anything did."""
+    """The result of a crew's request: the pairs or the draft, and what went wrong if anything did."""
 
     pairs: tuple[PlanWorkPair, ...]
     engine: DraftAuthorKind
@@ -74,8 +74,8 @@ class Finished:
     """What went wrong, in one line for the operator. It may quote texts that anybody wrote."""
     fault: CrewFault | None = None
     """The reason why no crew found the pairs. It is None if a crew did, or if none was needed."""
-    proposal: Proposal | None = None
-    """The planner's last proposal in a split, not yet verified. It is None if the planner made none."""
+    proposal: SplitDraft | None = None
+    """The planner's last draft in a split, not yet verified. It is None if the planner made none."""
     model: str = ""
     """The name of the model that was asked. It is empty if none was, or if the name is not known."""
     agent: str = ""

@@ -10,12 +10,12 @@ from functools import partial
 from bot.basics.errors import Outage, UserMistake
 from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, Permission, TextId
+from bot.dashboard.drafts import forms as draft_forms
 from bot.dashboard.page import BotParts, Forbidden, FormNotice, FormPage, NotFound, Request, Viewer
 from bot.dashboard.plan_closing import handle_plan_closing
-from bot.dashboard.proposals import forms as draft_forms
 from bot.dashboard.review.dropping import handle_drop
+from bot.dashboard.review.feedback.forms import FEEDBACK_BUTTONS
 from bot.dashboard.review.progress import READ_ROUTE, VIEWED_ROUTE, handle_read, handle_viewed
-from bot.dashboard.review.remarks.forms import REMARK_BUTTONS
 from bot.dashboard.review.reverting import handle_revert
 from bot.dashboard.review.workflows import handle_workflow_approval
 from bot.dashboard.runs.access import can_see_profile, is_profile_owner, list_profile_repositories
@@ -25,7 +25,7 @@ from bot.dashboard.starting.buttons import (
     may_start_agents,
     record_together_choice,
 )
-from bot.dashboard.starting.plan_files import SPLIT_REFUSAL_TEXTS, adapt_refusal_to_practice, find_file
+from bot.dashboard.starting.plan_files import SPLIT_REFUSAL_TEXTS, adapt_refusal_to_sandbox, find_file
 from bot.dashboard.starting.typed_plan import TYPED_PLAN_ROUTE, handle_typed_plan
 from bot.dashboard.submitting import (
     DECISION_TIMEOUT_SECONDS,
@@ -148,7 +148,7 @@ async def _handle_split_file(viewer: Viewer, request: Request) -> str:
         item = await split_file(request.parts.calls, viewer.user, viewer.role, repo, path)
     except FileRefused as refusal:
         text = SPLIT_REFUSAL_TEXTS[refusal.reason]
-        raise UserMistake(adapt_refusal_to_practice(text, refusal.reason, viewer)) from None
+        raise UserMistake(adapt_refusal_to_sandbox(text, refusal.reason, viewer)) from None
     return f"/issues/{format_item_path(viewer, item)}"
 
 
@@ -282,7 +282,7 @@ FORM_HANDLERS: dict[str, Callable[[Viewer, Request], Awaitable[str | FormNotice 
     "/actions/allow": _handle_allow,
     "/actions/send-comments": _handle_comment_sending,
     "/actions/changes": _handle_change_request,
-    **REMARK_BUTTONS,
+    **FEEDBACK_BUTTONS,
     "/actions/approve-workflows": handle_workflow_approval,
     "/actions/drop": handle_drop,
     "/actions/revert": handle_revert,

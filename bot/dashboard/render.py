@@ -16,9 +16,9 @@ from bot.basics.vocabulary import Language
 from bot.dashboard.code_spans import render_code_spans
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import NotFound, Page, PageData
+from bot.dashboard.review.feedback.lines import index_lines, list_unplaced_feedback, place_feedback
 from bot.dashboard.review.long_texts import split_long_text
 from bot.dashboard.review.reasons import drop_quoted_reason, is_note, locate_places
-from bot.dashboard.review.remarks.lines import index_lines, list_unplaced_remarks, place_remarks
 from bot.dashboard.translation import Translations
 from bot.record.plain import to_plain
 from bot.system.local_time import to_local_time
@@ -107,7 +107,7 @@ def get_template_environment(language: Language) -> Environment:
     environment.policies["ext.i18n.trimmed"] = True
     environment.globals.update(asset=_build_asset_url, key=_build_element_id, unknown_case=refuse_unknown_case)
     environment.globals.update(
-        index_lines=index_lines, place_remarks=place_remarks, list_unplaced_remarks=list_unplaced_remarks
+        index_lines=index_lines, place_feedback=place_feedback, list_unplaced_feedback=list_unplaced_feedback
     )
     environment.globals.update(locate_places=locate_places, split_long_text=split_long_text)
     environment.globals.update(drop_quoted_reason=drop_quoted_reason)

@@ -8,9 +8,9 @@ from bot.basics.vocabulary import DraftId, IssueId
 from bot.dashboard.page import Viewer, format_iso_time
 from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.runs.turns.finder import find_approval_subject
+from bot.features.oversight.awareness.drafts import find_drafts
 from bot.features.oversight.awareness.need_texts import describe_entry
 from bot.features.oversight.awareness.needs import Entry
-from bot.features.oversight.awareness.proposals import find_proposals
 from bot.features.oversight.awareness.ranking import format_silence_command, render_signal
 from bot.features.oversight.awareness.signal import AwarenessSignal
 from bot.features.oversight.review.data import NamedItem
@@ -119,7 +119,7 @@ def _name_evidence(items: Sequence[IssueId], viewer: Viewer) -> Evidence:
 
 def build_draft_rows(master: IssueId, viewer: Viewer) -> list[DraftRow]:
     """Build the rows of the drafts that are proposed in the comments of ``master``."""
-    return [build_draft_row(name, viewer) for name, _ in find_proposals(viewer.audience, {master})]
+    return [build_draft_row(name, viewer) for name, _ in find_drafts(viewer.audience, {master})]
 
 
 def build_draft_row(name: DraftId, viewer: Viewer) -> DraftRow:

@@ -19,6 +19,9 @@ from bot.config.dashboard import LOOPBACK_HOSTS, SIGN_IN_CALLBACK_PATH, URL_VARI
 from bot.dashboard.actions import CONFIRMATIONS, FORM_HANDLERS
 from bot.dashboard.cache import PageCache
 from bot.dashboard.cookies import SignedCookies, SignInSession, is_equal_constant_time
+from bot.dashboard.drafts import page as drafts
+from bot.dashboard.drafts.forms import DRAFT_BUTTONS
+from bot.dashboard.drafts.typed_input import format_for_copying
 from bot.dashboard.laptop import is_on_laptop
 from bot.dashboard.live_updates import LiveUpdateResponse, LiveUpdates
 from bot.dashboard.page import (
@@ -55,9 +58,6 @@ from bot.dashboard.prefix import (
     remove_prefix,
     start_session,
 )
-from bot.dashboard.proposals import page as drafts
-from bot.dashboard.proposals.forms import DRAFT_BUTTONS
-from bot.dashboard.proposals.typed_input import format_for_copying
 from bot.dashboard.render import (
     PageFrame,
     compute_data_version,
@@ -68,9 +68,9 @@ from bot.dashboard.render import (
 )
 from bot.dashboard.review import diff_pages, dropping, reverting
 from bot.dashboard.review import page as review
+from bot.dashboard.review.feedback.forms import FEEDBACK_BUTTONS
+from bot.dashboard.review.feedback.unsent import BOX_PREFIX, join_typed_feedback
 from bot.dashboard.review.progress import READ_ROUTE, VIEWED_ROUTE
-from bot.dashboard.review.remarks.forms import REMARK_BUTTONS
-from bot.dashboard.review.remarks.unsent import BOX_PREFIX, join_typed_remarks
 from bot.dashboard.runs import pages as run_pages
 from bot.dashboard.sign_in import OAuthProvider, SignInFlow, sanitize_redirect_path
 from bot.dashboard.starting import preflight
@@ -95,7 +95,7 @@ MAX_FORM_FIELDS = 2_000
 MAX_FORM_BYTES = 40_000
 MAX_LONG_FORM_BYTES = 2_000_000
 """The limit for a plan, a proposal or a merge. It is more than they need, so that too long a text comes back."""
-_LONG_FORM_ROUTES = ("/preflight", TYPED_PLAN_ROUTE, READ_ROUTE, VIEWED_ROUTE, *DRAFT_BUTTONS, *REMARK_BUTTONS)
+_LONG_FORM_ROUTES = ("/preflight", TYPED_PLAN_ROUTE, READ_ROUTE, VIEWED_ROUTE, *DRAFT_BUTTONS, *FEEDBACK_BUTTONS)
 MAX_PATH_LENGTH = 1_000
 _HOST_HEADER_PATTERN = re.compile(r"(?:\[([0-9a-f:]+)\]|([\w.-]+))(?::[0-9]{1,5})?")
 _NEEDS_SIGN_IN_TEXT = message("Sign in to see the work in the repositories that you can read.")
@@ -311,7 +311,7 @@ class Dashboard:
         form = await _read_form(http)
         is_cross_site = http.headers.get("sec-fetch-site", "same-origin") != "same-origin"
         if not is_cross_site:  # An error page gives it back, also if the sign-in has ended.
-            typed_text = form.get("text") or join_typed_remarks(form) or format_for_copying(form)
+            typed_text = form.get("text") or join_typed_feedback(form) or format_for_copying(form)
             http.state.typed_text = typed_text or join_edited_commands(form)
         if (session := self.cookies.read_session(http)) is None:
             if self.settings.client_id or self.settings.key:

@@ -50,7 +50,7 @@ FIRST_FEATURES = (
     "agents.runs.workflows",
     "oversight.review.plan_comment",
     "agents.runs.head_tests",
-    "agents.orders",
+    "agents.recurring_changes",
     "agents.reverts",
 )
 """The features whose rules run first, in this order, which the decisions in existing logs show.

@@ -33,7 +33,7 @@ class JudgedCommit(Record):
 
     @property
     def lacks_new_test(self) -> bool:
-        """Whether it is an agent's new code, which neither a new test nor a mended one shows to work."""
+        """Whether it is an agent's new code, which neither a new test nor a fixed one shows to work."""
         check = self.check
         if check is None or not check.adds_no_test or self.is_foreign or self.is_repair:
             return False

@@ -50,7 +50,7 @@ class FindingKind(StrEnum):
     FEWER_TESTS = "fewer-tests", Weight.DOUBT
     BROKEN_FILES = "broken-files", Weight.DOUBT
     REVIEWER_OBJECTS = "reviewer-objects", Weight.DOUBT
-    BROKE_OFF = "broke-off", Weight.DOUBT
+    EXITED_WITH_ERROR = "broke-off", Weight.DOUBT
     """The agent could not finish. If that is for lack of a permission, the finding names the refused calls."""
     UNPUBLISHED_WORK = "unpublished-work", Weight.DOUBT
     LOCAL_CHANGES_LOST = "local-changes-lost", Weight.DOUBT
@@ -70,8 +70,8 @@ class FindingKind(StrEnum):
     DOCUMENTS_HOLD = "documents-hold", Weight.NOTE
     IDLE_COMMANDS = "idle-commands", Weight.NOTE
     OLD_FAILURES = "old-failures", Weight.NOTE
-    MENDED = "mended", Weight.NOTE
-    UNSTEADY = "unsteady", Weight.NOTE
+    FIXED = "mended", Weight.NOTE
+    FLAKY = "unsteady", Weight.NOTE
     ADDS_NO_TEST = "adds-no-test", Weight.NOTE
     REVIEWER_AGREES = "reviewer-agrees", Weight.NOTE
     NO_REVIEWER = "no-reviewer", Weight.NOTE
@@ -90,7 +90,7 @@ class FindingKind(StrEnum):
     """It builds on merged work that an open revert takes back."""
     NEW_SOURCE = "new-source", Weight.UNFINISHED
     COPY_OUTDATED = "copy-outdated", Weight.UNFINISHED
-    OUTSIDE_USERS = "outside-users", Weight.UNFINISHED
+    OUTSIDE_DEPENDENTS = "outside-users", Weight.UNFINISHED
 
     # About what people and agents have said
     QUESTION = "question", Weight.UNFINISHED
@@ -101,9 +101,9 @@ class FindingKind(StrEnum):
 
     # About a plan and its parts
     PLAN_REVIEWER_OBJECTS = "plan-reviewer-objects", Weight.DOUBT
-    WISH_WITH_PLANNER = "wish-with-planner", Weight.UNFINISHED
-    WISH_PROPOSED = "wish-proposed", Weight.UNFINISHED
-    WISH_UNANSWERED = "wish-unanswered", Weight.UNFINISHED
+    PLAN_FEEDBACK_WITH_PLANNER = "wish-with-planner", Weight.UNFINISHED
+    PLAN_FEEDBACK_PROPOSED = "wish-proposed", Weight.UNFINISHED
+    PLAN_FEEDBACK_UNANSWERED = "wish-unanswered", Weight.UNFINISHED
     WORK_REMOVED = "work-removed", Weight.UNFINISHED
     MISSING = "missing", Weight.UNFINISHED
     MANUAL_STEP = "manual-step", Weight.UNFINISHED

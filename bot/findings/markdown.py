@@ -4,9 +4,9 @@ from collections.abc import Iterable, Sequence
 from textwrap import indent
 
 from bot.basics.vocabulary import Language
+from bot.findings.detail import FindingDetail
 from bot.findings.marks import CUT_LINE
-from bot.findings.remark import Remark
-from bot.findings.wording import MAX_NAMES_PER_REMARK, WordedFinding, word_unshown_names
+from bot.findings.wording import MAX_NAMES_PER_DETAIL, WordedFinding, word_unshown_names
 from bot.record.proof import MAX_PROOF_TEXT_CHARS
 from bot.text.disarm import disarm_text, quote_disarmed
 from bot.text.escape import quote_as_code
@@ -18,23 +18,23 @@ def render_reasons(reasons: Sequence[WordedFinding], language: Language, length:
     """Return the ``reasons`` of a verdict as a list of about ``length`` characters at most."""
     rows = []
     for reason in reasons:
-        details = render_remarks(reason.details, language, length // len(reasons))
+        details = render_details(reason.details, language, length // len(reasons))
         rows.append(f"- {reason.words}\n{indent(details, '  ')}".rstrip())
     return cut_between_lines("\n".join(rows), length)
 
 
-def render_remarks(remarks: Iterable[Remark], language: Language, length: int) -> str:
-    """Return ``remarks`` as a list, with names as code and a model's words as a quotation."""
+def render_details(details: Iterable[FindingDetail], language: Language, length: int) -> str:
+    """Return ``details`` as a list, with names as code and a model's words as a quotation."""
     lines = []
-    for remark in remarks:
-        names = [*map(_render_name, remark.names[:MAX_NAMES_PER_REMARK])]
-        if more := word_unshown_names(remark, len(names), language):
+    for detail in details:
+        names = [*map(_render_name, detail.names[:MAX_NAMES_PER_DETAIL])]
+        if more := word_unshown_names(detail, len(names), language):
             names.append(more)
-        elif len(remark.names) > MAX_NAMES_PER_REMARK:
+        elif len(detail.names) > MAX_NAMES_PER_DETAIL:
             names.append("…")
-        lines.append(f"- {remark.words} {', '.join(names)}".rstrip())
-        if remark.quote:
-            lines.append(indent(quote_disarmed(remark.quote), "  "))
+        lines.append(f"- {detail.words} {', '.join(names)}".rstrip())
+        if detail.quote:
+            lines.append(indent(quote_disarmed(detail.quote), "  "))
     return cut_between_lines("\n".join(lines), length)
 
 

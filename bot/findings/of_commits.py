@@ -187,7 +187,7 @@ def _list_gap_findings(commits: Sequence[JudgedCommit]) -> Iterator[Finding]:
 
 
 def _list_comparison_findings(commits: Sequence[JudgedCommit]) -> Iterator[Finding]:
-    """Yield the notes on what fails on the base or is unsteady. None of them lowers a verdict."""
+    """Yield the notes on what fails on the base or is flaky. None of them lowers a verdict."""
     if commits and (idle_commands := commits[-1].comparison.idle_commands):
         yield Finding(
             FindingKind.IDLE_COMMANDS, names=idle_commands, lacks_library=commits[-1].comparison.lacks_library
@@ -197,15 +197,15 @@ def _list_comparison_findings(commits: Sequence[JudgedCommit]) -> Iterator[Findi
             FindingKind.OLD_FAILURES, commit=commits[-1], names=last.old_failures, name_count=last.old_failure_count
         )
     # The base of a later commit may not have been tested.
-    if mending := next((row for row in reversed(commits) if row.comparison.mended), None):
+    if fix := next((row for row in reversed(commits) if row.comparison.mended), None):
         yield Finding(
-            FindingKind.MENDED,
-            commit=mending,
-            names=mending.comparison.mended,
-            name_count=mending.comparison.mended_count,
+            FindingKind.FIXED,
+            commit=fix,
+            names=fix.comparison.mended,
+            name_count=fix.comparison.mended_count,
         )
-    if unsteady := dict.fromkeys(name for row in commits for name in row.comparison.unsteady):
-        yield Finding(FindingKind.UNSTEADY, names=tuple(unsteady))
+    if flaky := dict.fromkeys(name for row in commits for name in row.comparison.unsteady):
+        yield Finding(FindingKind.FLAKY, names=tuple(flaky))
 
 
 def _judge_earlier_tests(row: JudgedCommit, commits: Sequence[JudgedCommit]) -> FindingKind | None:
@@ -259,9 +259,9 @@ def _list_completion_findings(commits: Sequence[JudgedCommit]) -> Iterator[Findi
         # A later repair may be about something else. Only a review says that the issue itself is complete.
         is_made_up = any(row.is_repair or _is_reviewed(later) for later in finished)
         if row.broke_off and not is_made_up:
-            yield Finding(FindingKind.BROKE_OFF, commit=row)
+            yield Finding(FindingKind.EXITED_WITH_ERROR, commit=row)
     if refused_calls := get_refused_calls(commits):
-        yield Finding(FindingKind.BROKE_OFF, names=refused_calls)
+        yield Finding(FindingKind.EXITED_WITH_ERROR, names=refused_calls)
     work = next((row for row in commits if not row.is_repair), None)
     if work and work.lacks_new_test:
         yield Finding(FindingKind.ADDS_NO_TEST, commit=work)

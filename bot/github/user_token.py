@@ -2,7 +2,7 @@
 the difference.
 
 The wrapper answers the requests that an App makes about itself. Each owner has a made-up installation, with
-the repositories in which the user may write. ecos has a made-up account, :data:`STAND_IN_USER_ID`.
+the repositories in which the user may write. ecos has a made-up account, :data:`PLACEHOLDER_USER_ID`.
 """
 
 import re
@@ -14,7 +14,7 @@ from typing import Any
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import InstallationId, RepoName, UserId
 from bot.github.listing import fetch_all_pages
-from bot.github.own.attribution import STAND_IN_ACCOUNT, STAND_IN_SLUG
+from bot.github.own.attribution import PLACEHOLDER_ACCOUNT, PLACEHOLDER_SLUG
 from bot.github.port import TOKEN_REFUSED_PHRASE, Call, GitHub, GitHubAnswer, NoAnswer, Outcome
 from bot.github.reader import (
     NotOffered,
@@ -25,7 +25,7 @@ from bot.github.reader import (
     quote_path_segment,
     read_repositories,
 )
-from bot.record.observed import STAND_IN_USER_ID
+from bot.record.observed import PLACEHOLDER_USER_ID
 from bot.record.policy import is_repository_excluded_by_name
 from bot.state.imports import make_token_installation_id
 from bot.state.model import State
@@ -60,9 +60,11 @@ class UserTokenGitHub:
 
     async def send(self, call: Call) -> Outcome:
         if call.path == "/app":
-            return GitHubAnswer(200, body={"id": STAND_IN_USER_ID, "slug": STAND_IN_SLUG, "owner": self._user or None})
-        if call.path == f"/users/{quote_path_segment(f'{STAND_IN_SLUG}[bot]')}":
-            return GitHubAnswer(200, body=STAND_IN_ACCOUNT)
+            return GitHubAnswer(
+                200, body={"id": PLACEHOLDER_USER_ID, "slug": PLACEHOLDER_SLUG, "owner": self._user or None}
+            )
+        if call.path == f"/users/{quote_path_segment(f'{PLACEHOLDER_SLUG}[bot]')}":
+            return GitHubAnswer(200, body=PLACEHOLDER_ACCOUNT)
         if call.path == "/app/installations":
             return await self._list_installations()
         if call.path.startswith("/app/"):

@@ -24,9 +24,9 @@ from bot.orchestrator.inputs.command_answer import CommandHandler
 from bot.orchestrator.inputs.decision_needs import DECISION_NEEDS, DecisionNeeds
 from bot.orchestrator.rules.command_table import COMMAND_HANDLERS, LINK_GUARDS, LinkGuard
 from bot.orchestrator.rules.ruleset import LAST_RULES, RULES, Rule
+from bot.orchestrator.say.adoption_draft import ADOPTION_PREVIEWS, AdoptionPreview
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.link_replies import WHY_EXPLAINERS
-from bot.orchestrator.say.proposal import ADOPTION_PREVIEWS, AdoptionPreview
 from bot.orchestrator.say.undoable_acts import UNDO_HANDLERS, UndoHandler
 from bot.orchestrator.sync.feature_worker import WORKERS, FeatureWorker
 from bot.orchestrator.sync.follow_up import FOLLOW_UPS, FollowUp

@@ -150,5 +150,5 @@ INTERRUPTIONS = frozenset(
     }
 )
 """The endings in which the work was interrupted. They do not count against the issue's attempts."""
-REMARK_REASONS = frozenset({"changes-requested", "repair-requested"})
+FEEDBACK_REASONS = frozenset({"changes-requested", "repair-requested"})
 """The reasons for a repair that are somebody's words, and that an agent's words can therefore settle."""

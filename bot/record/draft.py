@@ -12,8 +12,8 @@ from bot.record.log_text import LogFormatter
 
 MAX_CHOSEN_REPOSITORIES = 200
 """The most repositories that one split can be for."""
-PROPOSAL_EXPIRY = Duration(14 * DAY)
-"""How long a proposal waits for an answer."""
+DRAFT_EXPIRY = Duration(14 * DAY)
+"""How long a draft waits for an answer."""
 
 
 class RepeatPeriod(StrEnum):
@@ -66,7 +66,7 @@ class DraftAuthorKind(StrEnum):
     TEMPLATE = "template"
     CREW = "crew"
     PERSON = "person"
-    """Somebody with the right to do so edited the proposal."""
+    """Somebody with the right to do so edited the draft."""
 
 
 class CrewFault(StrEnum):
@@ -128,7 +128,7 @@ class CrewFault(StrEnum):
     INVALID_ANSWER = "invalid-answer"
     """A crew can have this value too."""
     UNKNOWN_ISSUE = "unknown-issue"
-    """This value and those below are for a well-formed answer to a wish, by an agent or a crew."""
+    """This value and those below are for a well-formed answer to feedback, by an agent or a crew."""
     UNFIT_ISSUES = "unfit-issues"
     EMPTY_ANSWER = "empty-answer"
 
@@ -174,7 +174,7 @@ class BibliographyCheckOutcome(StrEnum):
     PROPOSED = "proposed"
     UNCHANGED = "unchanged"
     WAITING = "waiting"
-    """An open proposal already has the same text."""
+    """An open draft already has the same text."""
     EMPTY = "empty"
     AWAY = "away"
     """A service did not answer."""

@@ -27,9 +27,9 @@ from bot.record.snapshots import Actor
 
 SCANNER_USER_ID = UserId(-1)
 """The placeholder for the App's account during ``ecos scan``, which has no account and writes nothing."""
-STAND_IN_USER_ID = UserId(2**53 - 1)
+PLACEHOLDER_USER_ID = UserId(2**53 - 1)
 """The placeholder for the App's account while ecos writes with a user's token. No account of GitHub has this id."""
-OTHER_STAND_IN_USER_ID = UserId(STAND_IN_USER_ID - 1)
+OTHER_PLACEHOLDER_USER_ID = UserId(PLACEHOLDER_USER_ID - 1)
 """The placeholder account for every other instance of ecos that writes with a user's token."""
 
 
@@ -75,7 +75,7 @@ class AppIdentitySeen(Record, omit_defaults=True):
     @property
     def as_user(self) -> bool:
         """Whether ecos writes in a person's name."""
-        return self.user == STAND_IN_USER_ID
+        return self.user == PLACEHOLDER_USER_ID
 
 
 @kind("relation-seen")

@@ -1,6 +1,6 @@
-"""Defines what a rehearsal of pins has found, as it is sent and as it is stored.
+"""Defines what a test install of pins has found, as it is sent and as it is stored.
 
-A *rehearsal* moves the pins of a pull request in a scratch checkout, before its libraries are merged or released.
+A *test install* moves the pins of a pull request in a scratch checkout, before its libraries are merged or released.
 """
 
 from enum import StrEnum
@@ -44,8 +44,8 @@ class PackageChange(Record):
     """Whether the package came from elsewhere before, or is new and the first from its source."""
 
 
-class PinRehearsal(Record, kw_only=True):
-    """The result of a rehearsal."""
+class PinTestInstall(Record, kw_only=True):
+    """The result of a test install."""
 
     has_failed: bool = False
     """Whether the moves could not be resolved, or something newly fails with them. All else is empty then."""

@@ -213,7 +213,7 @@ class Policy(Record):
     merge: bool = False
     """Whether ecos merges pull requests when a person asks for it."""
     run_together: bool = False
-    """Whether a plan gets a joint run unless a person chooses otherwise."""
+    """Whether a plan gets a shared run unless a person chooses otherwise."""
     test_pull_requests: bool = False
     """Whether a runner tests each new head of a trusted pull request, and ecos shows the result on GitHub."""
     sets_language: bool = False

@@ -208,7 +208,7 @@ class ModelReview(Record):
     dollars: float | None = None
     """The cost of all reviews, if it is known."""
     had_round: bool = False
-    """Whether the author was given its chance to mend or to object."""
+    """Whether the author was given its chance to fix or to object."""
 
 
 class UnpublishedReason(StrEnum):
@@ -227,7 +227,7 @@ class UnpublishedReason(StrEnum):
     """It is in a sibling or a submodule."""
     AMBIGUOUS = "ambiguous"
     """The runner's disk has one file for names that differ in case, or lacks executable bits or symbolic links."""
-    MEND_TAKEN_BACK = "mend-taken-back"
+    FIX_TAKEN_BACK = "mend-taken-back"
     NOT_REVERTED = "not-reverted"
     """The work is a revert, and the file is still as the reverted pull request has made it."""
     BY_PRODUCT = "by-product"

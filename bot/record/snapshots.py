@@ -224,9 +224,9 @@ class RunSnapshot(Record):
     began: Instant = Instant(0)
     """For a failure: when this attempt started, if GitHub says so."""
     basis: Instant = Instant(0)
-    """For a failure in a joint run: when all that it was built on was merged; until then ``FOREVER``."""
+    """For a failure in a shared run: when all that it was built on was merged; until then ``FOREVER``."""
     doubted_at: Instant = Instant(0)
-    """For a failure: when an agent found nothing to mend, so that the workflow is to run once more."""
+    """For a failure: when an agent found nothing to fix, so that the workflow is to run once more."""
     was_doubted: bool = False
     """Whether the workflow has had that second chance on this commit."""
     why_unstarted: TextId | None = None

@@ -30,7 +30,7 @@ from bot.orchestrator.why.bot_report import AllowanceReport, PendingWorkReport, 
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.inbound import Inbound
-from bot.record.observed import SCANNER_USER_ID, STAND_IN_USER_ID
+from bot.record.observed import PLACEHOLDER_USER_ID, SCANNER_USER_ID
 from bot.record.payload import PolicyAdopted, Received, WebhookDeliveriesReconciled, make_webhook_cause
 from bot.record.policy import Policy
 from bot.record.text import Place
@@ -208,7 +208,7 @@ class Replica:
     def get_app_login(self) -> str | None:
         """Return the login under which the App writes, once GitHub has reported it."""
         app = self._gather_dependencies.app or self.state.app
-        return f"{app.slug}[bot]" if app and app.user not in (SCANNER_USER_ID, STAND_IN_USER_ID) else None
+        return f"{app.slug}[bot]" if app and app.user not in (SCANNER_USER_ID, PLACEHOLDER_USER_ID) else None
 
     def build_polling_report(self) -> PollingProgress:
         """Return the progress of polling as JSON."""

@@ -18,7 +18,7 @@ from typing import Any, Literal
 import msgspec
 
 from bot.record.plain import to_plain_json
-from bot.runner.saved_reviews import SavedReviews, WorkBeforeMend
+from bot.runner.saved_reviews import SavedReviews, WorkBeforeFix
 from bot.system.files import remove_file, remove_tree, replace_file
 from bot.system.locks import FileLock, wait_for_lock
 from bot.system.private_files import make_private_folder, write_private_file
@@ -81,7 +81,7 @@ class SavedAttempt:
     was_idle: bool = False
     """Whether the last agent finished without a change, although one was needed."""
     reviews: SavedReviews | None = None
-    before_mend: WorkBeforeMend | None = None
+    before_mend: WorkBeforeFix | None = None
     answer_on_files: str | None = None
     """Why the author has left files broken. It is ``None`` until the author has had its chance for them."""
 
@@ -212,7 +212,7 @@ class Folder:
         """Return the lock and the scratch folder with which the runners of ``profile`` have plans reviewed."""
         return IssueFiles(self.root, f"{profile}#plan")
 
-    def get_look_files(self, profile: str, slot: int) -> IssueFiles:
+    def get_preview_files(self, profile: str, slot: int) -> IssueFiles:
         """Return the lock and the scratch folder with which one slot of ``profile`` looks at repositories."""
         return IssueFiles(self.root, f"{profile}#look{slot}")
 

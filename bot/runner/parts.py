@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from typing import Literal
 
 from bot.basics.vocabulary import Instant, IssueRef, Language, RepoName
-from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
+from bot.record.clients import FEEDBACK_REASONS, AgentAttemptEnding
 from bot.record.proof import UnpublishedChange
 from bot.runner.agents import known_secrets, launch
 from bot.runner.agents.cannot_start import ProgramNotInWorkspace
@@ -124,8 +124,8 @@ class RunnerParts:
     async def get_workspace(self, spec: AttemptSpec) -> Workspace:
         ref = IssueRef(RepoName(*spec.repository.split("/")), spec.number)
         rules = self.build_publish_rules(spec.repository, spec)
-        joint_branch = spec.joint.branch if spec.joint else ""
-        workspace = await self.workspaces.open_for_issue(ref, spec.title, spec.branch, rules, joint_branch)
+        shared_branch = spec.joint.branch if spec.joint else ""
+        workspace = await self.workspaces.open_for_issue(ref, spec.title, spec.branch, rules, shared_branch)
         workspace.is_persons_pull = spec.is_persons_pull
         return workspace
 
@@ -189,7 +189,7 @@ class RunnerParts:
             item=spec.item,
             base=base,
             is_repair=spec.repair_number > 0,
-            has_remarks=not REMARK_REASONS.isdisjoint(spec.needs_repair),
+            has_remarks=not FEEDBACK_REASONS.isdisjoint(spec.needs_repair),
             tests=tests,
             must_pass=self.profile.tests_first,
             old_failures=old_failures,

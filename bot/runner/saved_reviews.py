@@ -27,8 +27,8 @@ class SavedReviews:
 
 
 @dataclass(slots=True)
-class WorkBeforeMend:
-    """The tested work, which is published if the author's mend fails. It is kept until that has passed its tests."""
+class WorkBeforeFix:
+    """The tested work, which is published if the author's fix fails. It is kept until that has passed its tests."""
 
     record: WorkspaceRecord
     summary: str

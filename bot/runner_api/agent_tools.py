@@ -156,7 +156,7 @@ class BlockerEntry(ContextEntry, total=False):
     """An item that the issue depends on, or finished work within such an item, in the result of ``context``."""
 
     joined_pull_requests: list[str]
-    """The pull requests of a joint run that have all the work of this open blocker."""
+    """The pull requests of a shared run that have all the work of this open blocker."""
 
 
 class EarlierWorkEntry(TypedDict, total=False):

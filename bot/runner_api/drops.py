@@ -54,7 +54,7 @@ class DropProgress(Struct, frozen=True, kw_only=True):
 
 
 class RevertJob(PullJob, frozen=True, kw_only=True):
-    """The job of taking the work of a dropped issue out of a joint pull request."""
+    """The job of taking the work of a dropped issue out of a shared pull request."""
 
     issue: int
     language: str

@@ -5,7 +5,7 @@ from typing import Annotated, Literal
 from msgspec import Meta, Struct, field
 
 from bot.api.arguments import Arguments, Item
-from bot.record.pins import PinRehearsal
+from bot.record.pins import PinTestInstall
 from bot.record.proof import CommitProof
 from bot.runner_api.pins import (
     MAX_SIBLINGS_PER_RESULT,
@@ -90,7 +90,7 @@ class ReportMergeTest(Arguments, frozen=True, omit_defaults=True):
     new_failures: Annotated[tuple[CommandText, ...], Meta(max_length=MAX_NAMED_FAILURES)] = ()
     """The first tests that newly fail, or the commands that name none. They have no secrets."""
     new_failure_count: Annotated[int, Meta(ge=0, le=2**31)] = 0
-    rehearsal: PinRehearsal | None = field(default=None, name="trial")
+    rehearsal: PinTestInstall | None = field(default=None, name="trial")
     tried_locks: LockPatches = LockPatches()
     proof: CommitProof | None = None
     is_script_outdated: bool = False
@@ -99,7 +99,7 @@ class ReportMergeTest(Arguments, frozen=True, omit_defaults=True):
     """Whether commands have checked nothing, which is no gap, since only documents change."""
 
 
-class UserTestJob(PullJob, frozen=True, kw_only=True):
+class DependentTestJob(PullJob, frozen=True, kw_only=True):
     """The test of the default branch of ``user`` with what the merges of ``heads`` will give its ``libraries``."""
 
     user: SiblingRepository
@@ -109,8 +109,8 @@ class UserTestJob(PullJob, frozen=True, kw_only=True):
     """Whether one of the libraries still pins the old version of another, which must then stand in."""
 
 
-class ReportUserTest(Arguments, frozen=True, omit_defaults=True):
-    """Report the outcome of a ``UserTestJob``. With ``base-fails``, nothing could be compared."""
+class ReportDependentTest(Arguments, frozen=True, omit_defaults=True):
+    """Report the outcome of a ``DependentTestJob``. With ``base-fails``, nothing could be compared."""
 
     outcome: Literal["passed", "failed", "base-fails", "no-command"]
     files: Annotated[tuple[ReportedFiles, ...], Meta(max_length=1_000)] = ()

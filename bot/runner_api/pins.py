@@ -70,7 +70,7 @@ class FailedCommand(Struct, frozen=True):
     unreadable: RepositoryName = ""
     """The git dependency that the command had no access to, if that is the cause."""
     is_link: bool = False
-    """Whether the command links the stand-ins, so that the repository's own set-up has worked."""
+    """Whether the command links the unmerged libraries, so that the repository's own set-up has worked."""
     missing_program: CommandText = ""
     """The program that the command lacks, if that is the cause."""
     local_file: CommandText = ""
@@ -103,7 +103,7 @@ class PrivateDependency(Struct, frozen=True):
 
 
 class LockPatches(Struct, frozen=True):
-    """The changes that a rehearsal has made to lock files, as git prints them."""
+    """The changes that a test install has made to lock files, as git prints them."""
 
     all_moved: Annotated[str, Meta(max_length=MAX_LOCK_PATCH_CHARS)] = ""
     some_kept: Annotated[str, Meta(max_length=MAX_LOCK_PATCH_CHARS)] = ""
@@ -123,7 +123,7 @@ class PinJobLibrary(Struct, frozen=True, kw_only=True):
 
 
 class PinJob(PullJob, frozen=True, kw_only=True):
-    """A pull request whose pins a runner is to move, and that it is to test without stand-ins."""
+    """A pull request whose pins a runner is to move, and that it is to test without unmerged libraries."""
 
     language: str
     head: str
@@ -132,17 +132,17 @@ class PinJob(PullJob, frozen=True, kw_only=True):
     issues: tuple[int, ...]
     libraries: tuple[PinJobLibrary, ...]
     tested_commit: str
-    """The commit that last passed with stand-ins."""
+    """The commit that last passed with unmerged libraries."""
     only_in_workspace: bool
     """Whether that commit passed only in its agent's workspace."""
     finished_commits: tuple[str, ...]
-    """The commits that have passed without stand-ins."""
+    """The commits that have passed without unmerged libraries."""
     is_awaited: bool
     """Whether a request to merge waits for the pull request."""
     accepts_old_pins: bool = False
     """Whether that request lets the pins stay that need a person, if the tests pass so."""
     have_old_pins_failed: bool = False
-    """Whether a rehearsal has failed without these pins."""
+    """Whether a test install has failed without these pins."""
     tried_locks: LockPatches = LockPatches()
 
 
@@ -163,7 +163,7 @@ class ReportPins(Arguments, frozen=True, omit_defaults=True):
     pull_request: Item
     head: CommitId
     passed: PassedTests | None = None
-    """The result without stand-ins, for ``head`` or for the new commit that has the ``moved`` pins."""
+    """The result without unmerged libraries, for ``head`` or for the new commit that has the ``moved`` pins."""
     moved: Annotated[tuple[PinTarget, ...], Meta(max_length=MAX_SIBLINGS_PER_RESULT)] = ()
     obstacle: Literal["release", "fault", "fails"] | None = None
     unreleased: Annotated[tuple[int, ...], Meta(max_length=MAX_SIBLINGS_PER_RESULT)] = ()

@@ -61,7 +61,7 @@ class ReviewRow(TypedDict):
     at: str
     text: str | None
     issue: NotRequired[str]
-    """The issue of a joint pull request that the request for changes is about."""
+    """The issue of a shared pull request that the request for changes is about."""
     is_settled: NotRequired[bool]
     """Whether this is an earlier remark that was answered without a change, or the reply to it."""
     unanswered: NotRequired[bool]

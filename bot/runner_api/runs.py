@@ -8,7 +8,7 @@ from msgspec.structs import replace
 from bot.api.arguments import MAX_WAIT_SECONDS, Arguments, Item, JsonObject
 from bot.findings.judged_commit import JudgedCommit
 from bot.record.clients import AgentAttemptEnding
-from bot.record.looks import CopyTask
+from bot.record.previews import CopyTask
 from bot.record.proof import CommitProof, UnpublishedChange
 from bot.record.reverts import RevertTask
 from bot.runner_api.activity import Activity
@@ -19,7 +19,7 @@ from bot.text.fingerprints import MAX_FINGERPRINTS, Fingerprint
 
 MAX_SLOTS = 50
 MAX_ATTEMPTS_GIVEN_BACK = 100
-JOINT_BRANCH_PREFIX = "ecos/plan-"
+SHARED_BRANCH_PREFIX = "ecos/plan-"
 """How the name of the shared branch of a plan begins."""
 MAX_CONTEXT_CHARS = 40_000
 """The maximum number of characters of context in an agent's prompt."""
@@ -149,7 +149,7 @@ class Next(Arguments, frozen=True, omit_defaults=True):
     issue: Item | None = None
     """The single issue that a person has named, in place of ``plan``."""
     together: bool | None = None
-    """Only for a preview: assume that the operator has made this choice about a joint run of ``plan``."""
+    """Only for a preview: assume that the operator has made this choice about a shared run of ``plan``."""
     lacks_disk_space: bool = False
     """Whether the runner has too little room for a new attempt."""
     fallbacks: Annotated[tuple[Fallback, ...], Meta(max_length=MAX_FALLBACKS)] = ()
@@ -162,7 +162,7 @@ class Next(Arguments, frozen=True, omit_defaults=True):
         return replace(self, profile=fallback.profile, limits=fallback.limits, skills=fallback.skills, fallbacks=())
 
 
-class JointBranchTarget(Struct, frozen=True, kw_only=True):
+class SharedBranchTarget(Struct, frozen=True, kw_only=True):
     """Says that the issue's commit is added to the shared branch that its plan has in this repository."""
 
     branch: str
@@ -228,7 +228,7 @@ class AttemptSpec(Struct, frozen=True, kw_only=True, rename={"repair_number": "t
     dropped: tuple[str, ...] = ()
     """The dropped issues on which the work was built, and whose work must not come back."""
     repairs_whole_pull: bool = False
-    """Whether this repair is for all issues of a joint pull request, and so stays if this issue is dropped."""
+    """Whether this repair is for all issues of a shared pull request, and so stays if this issue is dropped."""
     issue_to_revert: int | None = None
     """The dropped issue whose revert has conflicts, which this repair resolves."""
     is_last: bool = False
@@ -248,7 +248,7 @@ class AttemptSpec(Struct, frozen=True, kw_only=True, rename={"repair_number": "t
     """
     text_digest: str = ""
     """A digest that changes with the issue's title and description."""
-    joint: JointBranchTarget | None = None
+    joint: SharedBranchTarget | None = None
     is_redone: bool = False
     """Whether earlier work on the issue was taken out of a pull request, which may still describe that work."""
     earlier_push: EarlierPush | None = None

@@ -4,7 +4,7 @@ The user is the operator, and the account that owns ecos's token or App.
 """
 
 from bot.basics.vocabulary import OPERATOR_LOGIN, Instant, IssueId
-from bot.record.observed import STAND_IN_USER_ID
+from bot.record.observed import PLACEHOLDER_USER_ID
 from bot.record.snapshots import Actor
 from bot.record.text import Span, TextLookup
 from bot.state.feature_tables.approvals import DESCRIPTION_PLACEHOLDER_TIME, EDITS, list_bot_editors
@@ -39,7 +39,7 @@ def may_be_edited_by_others(item: IssueId, comment_created_at: Instant, state: S
 def is_copy_of_given_plan(plan: IssueId, state: State, get_text: TextLookup) -> bool:
     """Return whether ecos made ``plan`` from a person's file or typed plan, and no other bot has edited it."""
     snapshot = state.items[plan]
-    own_accounts = (STAND_IN_USER_ID, state.app and state.app.user)
+    own_accounts = (PLACEHOLDER_USER_ID, state.app and state.app.user)
     writers = (snapshot.author, *list_bot_editors(plan, DESCRIPTION_PLACEHOLDER_TIME, state))
     if not all(writer.id in own_accounts for writer in writers):
         return False

@@ -28,7 +28,7 @@ def is_lint_command(command: ProjectCommand, files: CommitFiles) -> bool:
 
 
 def checks_imports_elsewhere(command: ProjectCommand, files: CommitFiles) -> bool:
-    """Return whether ``command`` follows imports in an environment of tox or nox, which has no stand-ins."""
+    """Return whether ``command`` follows imports in an environment of tox or nox, which has no unmerged libraries."""
     calls = _list_calls(command, files)
     has_own_environment = any(get_program(unwrap_call(call)) in ("tox", "nox") for call in calls)
     return has_own_environment and any(run.tool in _IMPORT_CHECKERS for run in list_tool_runs(calls))

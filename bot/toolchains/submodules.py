@@ -70,8 +70,11 @@ class Submodules(Toolchain):
 
     def prepare_link(self, request: LinkRequest) -> Link:
         # With the commit in the index, a later `git submodule update` keeps the link.
-        staging = [_build_staging_command(stand_in.pin.package, stand_in.commit) for stand_in in request.stand_ins]
-        paths = [stand_in.pin.package for stand_in in request.stand_ins]
+        staging = [
+            _build_staging_command(unmerged_library.pin.package, unmerged_library.commit)
+            for unmerged_library in request.stand_ins
+        ]
+        paths = [unmerged_library.pin.package for unmerged_library in request.stand_ins]
         return Link(commands=(*staging, (*_UPDATE, "--checkout", "--force", "--", *paths)))
 
     def prepare_moves(self, request: MoveRequest) -> PinMove:

@@ -64,7 +64,7 @@ class Pin(Record):
     """Whether only another stand-in requires the package, so that the project's own files have nothing to move."""
 
 
-class StandIn(Record):
+class UnmergedLibrary(Record):
     """A sibling that takes the place of a pinned package."""
 
     pin: Pin
@@ -88,7 +88,7 @@ class LinkRequest(Record):
     files: ProjectFiles
     setup: Sequence[Command]
     """The set-up commands that the user has accepted."""
-    stand_ins: Sequence[StandIn]
+    stand_ins: Sequence[UnmergedLibrary]
     is_like_pins: bool = False
     """Whether the installer gets only those sources of the libraries that it will have once the pins have moved.
 
@@ -106,7 +106,7 @@ class Build(Record):
     """The files in ``LINKS_FOLDER`` that the command needs."""
     command: Command
     needs: tuple[str, ...] = ()
-    """The other stand-ins that it is built against. Their archives are at ``locate_build``."""
+    """The other unmerged libraries that it is built against. Their archives are at ``locate_build``."""
 
 
 class Link(Record):
@@ -139,7 +139,7 @@ class MoveTarget(Record):
     follows_branch: bool = False
     """Whether the requirement stays as it is. While the commands run, git finds ``target`` at the tip of its branch."""
     is_published: bool = True
-    """False for a commit of a rehearsal that GitHub lacks, and that only the program git can fetch."""
+    """False for a commit of a test install that GitHub lacks, and that only the program git can fetch."""
     sibling_name: str = ""
     """For a local build, the name of the folder beside the working tree that has the library's files."""
 
@@ -153,7 +153,7 @@ class MoveRequest(Record):
     """The set-up commands that the user has accepted."""
     targets: Sequence[MoveTarget]
     tried_locks: Mapping[str, str] = field(default_factory=dict)
-    """The text that a rehearsal has given each lock file, by its path. All but the targets keep these versions."""
+    """The text that a test install has given each lock file, by its path. All but the targets keep these versions."""
     commits_builds: bool = False
     """Whether the local builds go among the project's files, since its users set it up in a clone of their own."""
 
@@ -164,14 +164,14 @@ class PinMove(Record):
     edits: Mapping[str, str] = field(default_factory=dict)
     """The new text of each manifest or lock file that changes, by its path. It is written before the commands run.
 
-    No manifest here names a local build, since a rehearsal gives these texts to the project's own users.
+    No manifest here names a local build, since a test install gives these texts to the project's own users.
     """
     commands: tuple[Command, ...] = ()
     """The commands that update the lock file and what is exported from it, with install scripts off."""
     files: Mapping[str, str] = field(default_factory=dict)
     """The files in ``MOVE_FOLDER`` that the commands need."""
     variables: Mapping[str, str] = field(default_factory=dict)
-    """The environment variables for the commands, and in a rehearsal for the set-up and the tests too."""
+    """The environment variables for the commands, and in a test install for the set-up and the tests too."""
     refusals: Mapping[str, str] = field(default_factory=dict)
     """For each package that ecos cannot move, why, and what a person must do. The other pins move all the same."""
     conflict: str = ""
@@ -246,14 +246,14 @@ class Toolchain(BasicToolchain):
 
     @abstractmethod
     def prepare_link(self, request: LinkRequest) -> Link:
-        """Return what links the stand-ins of ``request``, whose pins are all of this toolchain."""
+        """Return what links the unmerged libraries of ``request``, whose pins are all of this toolchain."""
 
     @abstractmethod
     def prepare_moves(self, request: MoveRequest) -> PinMove:
         """Return what moves each pin and its lower bound to its target: it edits every manifest, and locks once.
 
         Each pin must reach exactly its target, even if a newer release exists, with install scripts off. In a
-        rehearsal, a target may be a local build. The next set-up must find a new release, although the tool may have
+        test install, a target may be a local build. The next set-up must find a new release, although the tool may have
         cached the registry's list. For a pin that cannot move in this way, return a refusal.
         """
 

@@ -12,7 +12,7 @@ MAX_NAMED_OPEN_ISSUES = 10
 def has_batch_ended(plan: IssueId, state: State) -> bool:
     """Return whether each issue that was approved for ``plan`` is merged, unchanged, dropped or left out.
 
-    That is also so for a plan without issues, such as one whose proposal still waits for its approval.
+    That is also so for a plan without issues, such as one whose draft still waits for its approval.
     """
     return plan not in PLANS_BEING_FILED.of(state) and not list_unfinished_issues(plan, state)
 

@@ -18,7 +18,6 @@ from bot.state.feature_tables.holds import (
     find_unconfirmed_no_change,
     list_excess_release_times,
 )
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS, list_pull_members
 from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS, find_unapproved_workflows
 from bot.state.feature_tables.plans import (
     DIGEST_DUE_TIMES,
@@ -31,6 +30,7 @@ from bot.state.feature_tables.plans import (
 )
 from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.feature_tables.reverts import RESTORED_ISSUES
+from bot.state.feature_tables.shared_runs import SHARED_RUN_MEMBERS, SHARED_RUNS, list_pull_members
 from bot.state.feature_tables.stated_reverts import STATED_REVERTS, list_revert_targets
 from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS
 from bot.state.feature_tables.waivers import WAIVERS
@@ -56,7 +56,7 @@ _TABLES_AFFECTING_OTHER_ITEMS = (
     DROPPED_BASES,
     DROPS,
     BRANCHES,
-    JOINT_RUN_MEMBERS,
+    SHARED_RUN_MEMBERS,
     REMOVED_WORK,
     RESTORED_ISSUES,
     STATED_REVERTS,
@@ -171,25 +171,25 @@ def compute_graph_fingerprint(item: IssueId, work: WorkModel) -> object:
         (work.find_stated_dependencies(item), work.find_direct_dependencies(item), work.find_unmet_dependencies(item)),
         ([*work.find_possibly_unresolved_blocker_references(item)], work.list_unresolved_blocker_references(item)),
         (PLAN_ENTRIES.of(state).get(item), work.list_plan_work_entries(item), BRANCHES.of(state).get(item)),
-        (work.find_blockers(item), _list_plans_whose_joint_run_contains_item(item, work)),
+        (work.find_blockers(item), _list_plans_whose_shared_run_contains_item(item, work)),
         (has_own_stop(item, state), find_stopped_plan(item, work)),
         (is_merged_revert(item, state), list_reverts_in_effect(item, state)),
         (work.find_hold_for_parts(item) if work.find_child_work_items(item) else None, work.find_plan_hold(item)),
     )
 
 
-def _list_plans_whose_joint_run_contains_item(item: IssueId, work: WorkModel) -> list[IssueId]:
-    """List the plans whose joint run contains all open work of ``item``."""
-    if not (JOINT_RUNS.of(work.state) or JOINT_RUN_MEMBERS.of(work.state)):
+def _list_plans_whose_shared_run_contains_item(item: IssueId, work: WorkModel) -> list[IssueId]:
+    """List the plans whose shared run contains all open work of ``item``."""
+    if not (SHARED_RUNS.of(work.state) or SHARED_RUN_MEMBERS.of(work.state)):
         return []
     # Most large plans have such a part, which saves a walk through all the others.
-    if any(_is_open_leaf_outside_joint_runs(part, work) for part in work.find_parts(item)):
+    if any(_is_open_leaf_outside_shared_runs(part, work) for part in work.find_parts(item)):
         return []
     plans = set(filter(None, map(work.find_joined_plan, work.list_leaf_items(item))))
-    return sorted(plan for plan in plans if work.is_work_on_joint_run_branches(item, plan))
+    return sorted(plan for plan in plans if work.is_work_on_shared_run_branches(item, plan))
 
 
-def _is_open_leaf_outside_joint_runs(part: IssueId, work: WorkModel) -> bool:
+def _is_open_leaf_outside_shared_runs(part: IssueId, work: WorkModel) -> bool:
     if not work.is_open(part) or work.find_joined_plan(part):
         return False
     return not (work.find_child_work_items(part) or list_pull_members(part, work.state))
@@ -232,7 +232,7 @@ def _find_directly_affected_items(item: IssueId, work: WorkModel) -> Iterator[Is
     if neighbours.duplicates:
         yield from work.list_parts_inheriting_blockers(item)
     yield from (*neighbours.implements, *neighbours.implemented_by)
-    member = JOINT_RUN_MEMBERS.of(work.state).get(item)
+    member = SHARED_RUN_MEMBERS.of(work.state).get(item)
     yield from list_pull_members(member.pull if member and member.pull else item, work.state)
     for alias in work.list_item_and_duplicates(item):
         for dependent in work.find_possible_dependents(alias):

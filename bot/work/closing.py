@@ -8,8 +8,8 @@ from bot.basics.vocabulary import IssueId, ItemKind, ItemState, Relation, RepoId
 from bot.record.link import Link, Origin
 from bot.state.feature_tables.branches import BRANCHES, find_base, has_only_side_branches
 from bot.state.feature_tables.claims import is_declared_by_done, list_issues_closed_by
-from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.removed_work import is_work_removed
+from bot.state.feature_tables.shared_runs import list_pull_members
 from bot.state.model import State
 from bot.state.repo_settings import should_close_issues
 from bot.work.graph import Graph
@@ -54,7 +54,7 @@ def determine_how_pull_closes_issues(pull: IssueId, work: WorkModelForClosing) -
     """Map each open issue that ``pull`` is meant to close to who closes it on merge, or to why it stays open.
 
     These are the issues that the description of ``pull`` closes, those whose claim holder named ``pull`` in
-    ``done``, and those that joined ``pull`` in a joint run. The result is empty while the branches of
+    ``done``, and those that joined ``pull`` in a shared run. The result is empty while the branches of
     ``pull`` are unknown. Statements that an earlier version of ecos read are left out, and so are issues
     whose work was taken out.
     """

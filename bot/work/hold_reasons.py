@@ -10,11 +10,11 @@ from bot.state.feature_tables.approvals import PLAN_APPROVERS
 from bot.state.feature_tables.claims import find_pull_that_lost_work, get_stored_marks
 from bot.state.feature_tables.drops import is_reverted
 from bot.state.feature_tables.holds import find_open_question, list_excess_release_times
-from bot.state.feature_tables.joint_runs import (
-    JOINT_RUN_MEMBERS,
+from bot.state.feature_tables.kept_workflows import find_unapproved_workflows
+from bot.state.feature_tables.shared_runs import (
+    SHARED_RUN_MEMBERS,
     find_first_member,
 )
-from bot.state.feature_tables.kept_workflows import find_unapproved_workflows
 from bot.text.skills import hash_label_as_skill
 from bot.work.dependencies import DependencyGraph
 from bot.work.reasons import ReasonKind, StatusReason, WorkStatus
@@ -31,7 +31,7 @@ def find_hold_reasons(item: IssueId, work: DependencyGraph, get_hold_labels: Hol
         yield StatusReason(ReasonKind.STOPPED)
     if work.state.items[item].kind is ItemKind.ISSUE and (plan := find_stopped_plan(item, work)):
         yield StatusReason(ReasonKind.STOPPED, (plan,))
-    if questioned_issue := _find_joint_run_issue_to_restart_first(item, work):
+    if questioned_issue := _find_shared_run_issue_to_restart_first(item, work):
         yield StatusReason(ReasonKind.PULL_CLOSED, (questioned_issue,))
     if pull := find_pull_that_lost_work(item, work.state):
         yield StatusReason(ReasonKind.WORK_REMOVED, (pull,))
@@ -82,9 +82,9 @@ def _find_holds_by_people(
         yield StatusReason(ReasonKind.DUPLICATE, remaining_originals)
 
 
-def _find_joint_run_issue_to_restart_first(item: IssueId, work: DependencyGraph) -> IssueId | None:
-    """If the joint pull request of ``item`` was closed, return the other issue that must begin again first."""
-    member = JOINT_RUN_MEMBERS.of(work.state).get(item)
+def _find_shared_run_issue_to_restart_first(item: IssueId, work: DependencyGraph) -> IssueId | None:
+    """If the shared pull request of ``item`` was closed, return the other issue that must begin again first."""
+    member = SHARED_RUN_MEMBERS.of(work.state).get(item)
     if member is None or member.pull is None or work.get_final_status(member.pull) is not WorkStatus.DROPPED:
         return None
     if is_reverted(member.pull, work.state):

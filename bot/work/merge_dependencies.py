@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from bot.basics.vocabulary import IssueId, Relation
 from bot.record.link import Origin
-from bot.state.feature_tables.joint_runs import (
+from bot.state.feature_tables.shared_runs import (
     find_joined_pull,
 )
 from bot.work.closing import determine_how_pull_closes_issues, list_issues_pull_is_said_to_close

@@ -6,8 +6,8 @@ from bot.basics.vocabulary import IssueId, ItemState
 from bot.state.feature_tables.batches import find_accepted_no_change
 from bot.state.feature_tables.claims import find_closing_items
 from bot.state.feature_tables.drops import DROPS, is_reverted
-from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.landings import LANDINGS
+from bot.state.feature_tables.shared_runs import has_state
 from bot.state.model import State
 from bot.work.endings import is_done, is_open, is_open_by_revert
 from bot.work.graph import find_reachable

@@ -89,7 +89,7 @@ class ItemFilter(Record):
     only: IssueId | None = None
     """If this is set, no item other than this one is selected."""
     unblocked: tuple[IssueId, ...] = ()
-    """Blocked issues that a runner may take, since they can begin in a joint run."""
+    """Blocked issues that a runner may take, since they can begin in a shared run."""
 
     def matches(self, item: IssueId, state: State) -> bool:
         """Return whether ``item`` passes the filter."""

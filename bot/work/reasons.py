@@ -53,7 +53,7 @@ class ReasonKind(StrEnum):
     GIVEN_BACK = "given-back"
     STOPPED = "stopped"
     PULL_CLOSED = "pull-closed"
-    """The pull request of the issue's joint run was closed. Another issue of that run has the question about it."""
+    """The pull request of the issue's shared run was closed. Another issue of that run has the question about it."""
     WORK_REMOVED = "work-removed"
     """The issue's work was taken out of its pull request."""
     WORKFLOWS = "workflows"

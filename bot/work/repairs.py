@@ -14,7 +14,6 @@ from bot.state.feature_tables.attempts import (
 )
 from bot.state.feature_tables.claims import TERMINAL_HOLDER, find_closing_items
 from bot.state.feature_tables.holds import find_open_question
-from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.repair_causes import MAX_FAILED_REPAIRS, find_issue_for_repair
 from bot.state.feature_tables.repairs import (
     get_repair_state,
@@ -24,6 +23,7 @@ from bot.state.feature_tables.repairs import (
     is_taken_by_person,
 )
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, find_script, is_meant_for_runner
+from bot.state.feature_tables.shared_runs import has_state
 from bot.state.model import State
 from bot.work.reasons import STATUS_BY_REASON, TAKEN_STATUSES, ReasonKind, StatusReason, WorkStatus
 from bot.work.status import WorkModel, is_open_issue_in_served_repo
@@ -66,7 +66,7 @@ def would_request_start_repair(pull: IssueId, work: WorkModel) -> bool:
     return not is_held and (issue == pull or _may_agent_take(issue, pull, state))
 
 
-def takes_early_remarks(item: IssueId, state: State) -> bool:
+def takes_early_feedback(item: IssueId, state: State) -> bool:
     """Return whether ``item`` is an open issue without a pull request, on which a runner's agent works or will work."""
     if not is_open_issue_in_served_repo(item, state) or find_script(item, state) or is_taken_by_person(item, state):
         return False

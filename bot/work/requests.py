@@ -14,11 +14,11 @@ from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.consent import NOTED_REQUESTS, WORK_CONSENTS, Consent, RequestKind, WorkRequest
 from bot.state.feature_tables.holds import find_unsettled_question
 from bot.state.feature_tables.merges import find_merge_request
-from bot.state.feature_tables.orders import ORDERS, Order
+from bot.state.feature_tables.plan_feedback import WISHES
+from bot.state.feature_tables.recurring_changes import RECURRING_CHANGES, RecurringChange
 from bot.state.feature_tables.repair_causes import list_open_repair_requests
 from bot.state.feature_tables.repairs import is_agent_pull
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, find_script, lacks_required_label
-from bot.state.feature_tables.wishes import WISHES
 from bot.state.model import State
 from bot.work.graph import find_reachable
 from bot.work.status import WorkModel
@@ -89,24 +89,34 @@ def list_plan_requests(plan: IssueId, state: State, consent: Consent | None) -> 
     return [request if request.kind is RequestKind.PUSH else _add_consents(request, consents) for request in requests]
 
 
-def build_order_request(plan: IssueId, order: Order, state: State) -> WorkRequest:
+def build_recurring_change_request(plan: IssueId, recurring_change: RecurringChange, state: State) -> WorkRequest:
     """Return the request behind each repetition of the script or copy that was approved in ``plan``."""
-    return _build_request(RequestKind.TEXT, Actor(order.by.by, order.by.login), order.given_at, plan, state)
+    return _build_request(
+        RequestKind.TEXT,
+        Actor(recurring_change.by.by, recurring_change.by.login),
+        recurring_change.given_at,
+        plan,
+        state,
+    )
 
 
-def find_order_of_round(item: IssueId, state: State) -> tuple[IssueId, Order] | None:
+def find_recurring_change_of_occurrence(item: IssueId, state: State) -> tuple[IssueId, RecurringChange] | None:
     """Return the order of which ``item`` is a repetition or an issue of one, with the plan that approved it."""
     batch = BATCH_ISSUES.of(state).get(item)
     master = batch.plan if batch else item
-    return next((row for row in ORDERS.of(state).items() if row[1].last_round == master != row[0]), None)
+    return next((row for row in RECURRING_CHANGES.of(state).items() if row[1].last_round == master != row[0]), None)
 
 
 def attach_consents(request: WorkRequest, state: State) -> WorkRequest:
     """Return ``request`` with the people who have allowed it at its item."""
     request = _add_consents(request, _list_consents(request.item, state))
-    if request.kind is RequestKind.SOURCE and (repeated := find_order_of_round(request.item, state)):
-        plan, order = repeated
-        approval = Consent(Actor(order.by.by, order.by.login), order.given_at, order.given_at)
+    if request.kind is RequestKind.SOURCE and (repeated := find_recurring_change_of_occurrence(request.item, state)):
+        plan, recurring_change = repeated
+        approval = Consent(
+            Actor(recurring_change.by.by, recurring_change.by.login),
+            recurring_change.given_at,
+            recurring_change.given_at,
+        )
         request = _add_consents(request, (approval, *WORK_CONSENTS.of(state).get(plan, ())))
     if request.kind in (RequestKind.TEXT, RequestKind.EDIT) and (text := find_current_approval(request.item, state)):
         request = replace(request, allowed_by=(*request.allowed_by, text.by))  # A later edit would have ended it.
@@ -142,12 +152,12 @@ def _list_start_requests(issue: IssueId, state: State) -> list[WorkRequest]:
 def _trace_to_plan(request: WorkRequest, work: WorkModel) -> WorkRequest:
     """Move ``request`` to the plan for which ecos has filed its issue, so that one consent there allows all of them."""
     state = work.state
-    if repeated := find_order_of_round(request.item, state):
-        plan, order = repeated
-        if order.by.by != request.by.id:
+    if repeated := find_recurring_change_of_occurrence(request.item, state):
+        plan, recurring_change = repeated
+        if recurring_change.by.by != request.by.id:
             return request
-        allowed_by = (*request.allowed_by, *build_order_request(plan, order, state).allowed_by)
-        return attach_consents(replace(request, item=order.last_round, allowed_by=allowed_by), state)
+        allowed_by = (*request.allowed_by, *build_recurring_change_request(plan, recurring_change, state).allowed_by)
+        return attach_consents(replace(request, item=recurring_change.last_round, allowed_by=allowed_by), state)
     for plan in sorted(work.list_open_containing_items(request.item)):
         if (approver := PLAN_APPROVERS.of(state).get(plan)) and approver.id == request.by.id:
             return _add_consents(replace(request, item=plan), WORK_CONSENTS.of(state).get(plan, ()))
@@ -176,10 +186,10 @@ def _list_words_beside_task(issue: IssueId, work: WorkModel) -> list[WorkRequest
 
 def _list_plan_feedback(issue: IssueId, state: State) -> Iterator[WorkRequest]:
     """Yield the feedback on plans that the next agent of ``issue`` reads with its task."""
-    for plan, wishes in WISHES.of(state).items():
-        for wish in wishes:
-            if issue in (*wish.pending, *wish.unbegun):
-                request = _build_request(RequestKind.FEEDBACK, wish.by, wish.written, plan, state)
+    for plan, plan_feedback in WISHES.of(state).items():
+        for feedback in plan_feedback:
+            if issue in (*feedback.pending, *feedback.unbegun):
+                request = _build_request(RequestKind.FEEDBACK, feedback.by, feedback.written, plan, state)
                 yield _add_consents(request, WORK_CONSENTS.of(state).get(issue, ()))
 
 

@@ -12,10 +12,10 @@ from bot.record.text import Span
 from bot.state.feature_tables.branches import is_on_side_branch
 from bot.state.feature_tables.claims import CLOSED_BY_MERGE_WINDOW, get_stored_marks, list_issues_closed_by
 from bot.state.feature_tables.drops import is_reverted
-from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.plans import PASSAGE_WORK, PLAN_ENTRIES
 from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.feature_tables.reverts import REVERT_ISSUES
+from bot.state.feature_tables.shared_runs import has_state
 from bot.state.feature_tables.stated_reverts import STATED_REVERTS, list_revert_targets, list_stated_reverts
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues

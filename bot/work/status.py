@@ -10,12 +10,12 @@ from bot.state import repo_settings
 from bot.state.feature_tables.activity import get_last_activity_time
 from bot.state.feature_tables.approvals import PLAN_APPROVERS
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
-from bot.state.feature_tables.joint_runs import (
-    JOINT_RUN_MEMBERS,
+from bot.state.feature_tables.removed_work import REMOVED_WORK
+from bot.state.feature_tables.shared_runs import (
+    SHARED_RUN_MEMBERS,
     find_joined_pull,
     list_pull_members,
 )
-from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.model import State
 from bot.state.reachability import find_unreachable_repos
 from bot.state.visibility import may_readers_know, may_readers_know_if_reachable
@@ -122,23 +122,23 @@ class WorkModel(DependencyGraph):
         return [reference for reference in references if reference.words in unresolved_anyway]
 
     def find_blockers(self, item: IssueId) -> tuple[Dependency, ...]:
-        """Return the unmet dependencies of ``item`` if it is open, taking joint runs into account.
+        """Return the unmet dependencies of ``item`` if it is open, taking shared runs into account.
 
-        An issue that is running in a joint run, or has joined one, does not wait for other work that has
+        An issue that is running in a shared run, or has joined one, does not wait for other work that has
         joined that run. Once it has joined, it does not wait for work that was taken out either, so that it
         can be tested without it.
         """
         blockers = super().find_blockers(item)
         if not blockers:
             return blockers
-        member = JOINT_RUN_MEMBERS.of(self.state).get(item)
+        member = SHARED_RUN_MEMBERS.of(self.state).get(item)
         plan = member.plan if member and member.pull is None else self.find_joined_plan(item)
         if plan is None:
             return blockers
         return tuple(
             blocker
             for blocker in blockers
-            if not self.is_work_on_joint_run_branches(blocker.item, plan)
+            if not self.is_work_on_shared_run_branches(blocker.item, plan)
             and not (member and member.pull and self._lacks_only_removed_work(blocker.item, plan))
         )
 
@@ -146,14 +146,14 @@ class WorkModel(DependencyGraph):
         """Return whether ``item`` and all that it needs joined the run of ``plan``, even if some was taken out."""
         needs = find_reachable(item, self._list_unmet_dependencies_and_open_child_work)
         return all(
-            self._is_on_joint_branch(needed, plan)
+            self._is_on_shared_branch(needed, plan)
             or needed in REMOVED_WORK.of(self.state)
             or self._is_sub_plan_without_own_tasks(needed)
             for needed in chain((item,), needs)
         )
 
-    def is_work_on_joint_run_branches(self, item: IssueId, plan: IssueId) -> bool:
-        """Return whether the open work of ``item``, and all that it needs, is on the branches of the joint
+    def is_work_on_shared_run_branches(self, item: IssueId, plan: IssueId) -> bool:
+        """Return whether the open work of ``item``, and all that it needs, is on the branches of the shared
         run of ``plan``.
         """
         has_joined = self._has_joined_cache
@@ -166,7 +166,7 @@ class WorkModel(DependencyGraph):
 
         checked = []
         for needed in chain((item,), find_reachable(item, list_unchecked_needs)):
-            if not (self._is_on_joint_branch(needed, plan) or self._is_sub_plan_without_own_tasks(needed)):
+            if not (self._is_on_shared_branch(needed, plan) or self._is_sub_plan_without_own_tasks(needed)):
                 has_joined[item, plan] = False
                 return False
             checked.append((needed, plan))
@@ -178,29 +178,29 @@ class WorkModel(DependencyGraph):
         """List ``item`` itself or, if it is a sub-plan, its open work at any depth that is not just a
         container of parts.
         """
-        items = {item, *find_reachable(item, self._list_open_child_work_without_joint_pulls)}
+        items = {item, *find_reachable(item, self._list_open_child_work_without_shared_pulls)}
         return sorted(piece for piece in items if not self._is_sub_plan_without_own_tasks(piece))
 
-    def _list_open_child_work_without_joint_pulls(self, item: IssueId) -> list[IssueId]:
-        """List the open work of ``item``, without the pull requests of joint runs."""
+    def _list_open_child_work_without_shared_pulls(self, item: IssueId) -> list[IssueId]:
+        """List the open work of ``item``, without the pull requests of shared runs."""
         return [part for part in self.find_open_child_work_items(item) if not list_pull_members(part, self.state)]
 
     def _list_unmet_dependencies_and_open_child_work(self, item: IssueId) -> list[IssueId]:
         """List the items that must be finished before ``item``: its unmet dependencies and its open issues."""
         return [
             *(dependency.item for dependency in self.find_unmet_dependencies(item)),
-            *self._list_open_child_work_without_joint_pulls(item),
+            *self._list_open_child_work_without_shared_pulls(item),
         ]
 
     def _find_joined_pull(self, issue: IssueId) -> IssueId | None:
         """Return the pull request that ``issue`` has joined, if any, and count both among the consulted items."""
-        member = JOINT_RUN_MEMBERS.of(self.state).get(issue)
+        member = SHARED_RUN_MEMBERS.of(self.state).get(issue)
         for item in filter(None, (issue, member.pull if member else None)):
             self.get_final_status(item)  # That makes it one of the consulted items.
         return find_joined_pull(issue, self.state)
 
-    def _is_on_joint_branch(self, issue: IssueId, plan: IssueId) -> bool:
-        """Return whether the open ``issue`` has its commit in the joint run of ``plan`` or needs none, and has no
+    def _is_on_shared_branch(self, issue: IssueId, plan: IssueId) -> bool:
+        """Return whether the open ``issue`` has its commit in the shared run of ``plan`` or needs none, and has no
         unresolved blocker.
         """
         return (
@@ -210,15 +210,15 @@ class WorkModel(DependencyGraph):
         )
 
     def find_joined_plan(self, issue: IssueId) -> IssueId | None:
-        """Return the plan whose joint run has the commit of ``issue``, or has found that it needs no change."""
+        """Return the plan whose shared run has the commit of ``issue``, or has found that it needs no change."""
         if self._find_joined_pull(issue):
-            return JOINT_RUN_MEMBERS.of(self.state)[issue].plan
+            return SHARED_RUN_MEMBERS.of(self.state)[issue].plan
         question = find_unconfirmed_no_change(issue, self.state)
         return question.unchanged_in if question else None
 
     def _is_sub_plan_without_own_tasks(self, item: IssueId) -> bool:
         """Return whether ``item`` is an open sub-plan whose work consists only of other items."""
-        if not self.is_open(item) or not self.find_child_work_items(item) or item in JOINT_RUN_MEMBERS.of(self.state):
+        if not self.is_open(item) or not self.find_child_work_items(item) or item in SHARED_RUN_MEMBERS.of(self.state):
             return False
         has_tasks = any(entry.ticked is False and not entry.items for entry in self.list_plan_work_entries(item))
         if has_tasks or self.list_unresolved_blocker_references(item) or self.has_open_work_in_unreachable_repos(item):

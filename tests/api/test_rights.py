@@ -37,7 +37,7 @@ from bot.runner_api.siblings import ListSiblings
 from bot.state.feature_tables.agents import AGENTS
 from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason, Run
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, Claim, ClaimHolder
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JointRunMember
+from bot.state.feature_tables.shared_runs import SHARED_RUN_MEMBERS, SharedRunMember
 from bot.text.secrets import SecretScanner
 from bot.webhooks.request_body import BodyRefused
 from tests.api.caller_harness import AGENT_GRANT, AccessHarness, build_agent_rows
@@ -324,8 +324,8 @@ async def test_runner_is_not_told_the_name_of_a_hidden_repository_that_its_issue
     basis = IssueId(WEB, 9)
     state = build_state(
         *build_agent_rows(API_NAME),
-        (JOINT_RUN_MEMBERS, ISSUE, JointRunMember(OTHER_ISSUE, 10, needs=(basis,))),
-        (JOINT_RUN_MEMBERS, WEB_ISSUE, JointRunMember(OTHER_ISSUE, 9, pull=basis)),
+        (SHARED_RUN_MEMBERS, ISSUE, SharedRunMember(OTHER_ISSUE, 10, needs=(basis,))),
+        (SHARED_RUN_MEMBERS, WEB_ISSUE, SharedRunMember(OTHER_ISSUE, 9, pull=basis)),
     )
     siblings = await list_siblings(await AccessHarness(state).build_caller(), ListSiblings("coder", "acme/api", (1,)))
     assert (siblings.allowed, siblings.withheld) == ((), ())

@@ -21,7 +21,7 @@ from bot.cli.client.running_demo import (
     announce_demo,
     redirect_to_demo,
 )
-from bot.cli.lab import practice
+from bot.cli.lab import tutorial_sandbox
 from bot.cli.terminal import Terminal
 from bot.config.folder import (
     get_app_key_path,
@@ -268,10 +268,10 @@ def test_command_says_that_a_sandbox_with_open_questions_is_still_starting(user,
     def interrupt(_):
         raise KeyboardInterrupt
 
-    monkeypatch.setattr(practice, "prepare_start", run_status)
+    monkeypatch.setattr(tutorial_sandbox, "prepare_start", run_status)
     monkeypatch.setattr("time.sleep", interrupt)
     with pytest.raises(click.Abort):
-        practice._run_ecos(SimpleNamespace(environment=user), Demo(str(tmp_path / "data"), URL, ""), None, "")
+        tutorial_sandbox._run_ecos(SimpleNamespace(environment=user), Demo(str(tmp_path / "data"), URL, ""), None, "")
 
     said = capfd.readouterr().err
     assert ("It is still starting" in said, "has no data" in said, files(user)) == (True, False, [])

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.commands.added_lines import find_reworded_remarks
+from bot.commands.added_lines import find_reworded_feedback
 from bot.commands.parser import MAX_COMMAND_LINE_LENGTH, parse_commands
 from bot.text.relations import build_grammar_settings
 
@@ -45,4 +45,4 @@ def test_remark_whose_command_is_refused_for_its_form_still_has_its_lines(words)
 @pytest.mark.parametrize(("below", "is_reworded"), [("\nThree.", True), ("", True), ("\n\ntwo.\n/ecos why", False)])
 def test_edit_below_a_command_rewords_its_remark(below, is_reworded):
     before = parse("/ecos repair #2 One.\nTwo.")
-    assert bool(find_reworded_remarks(parse(f"/ecos repair #2 One.{below}"), before)) is is_reworded
+    assert bool(find_reworded_feedback(parse(f"/ecos repair #2 One.{below}"), before)) is is_reworded

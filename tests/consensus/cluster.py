@@ -30,7 +30,7 @@ def make_configuration(voters: Iterable[int], learners: Iterable[int] = ()) -> C
     return Configuration(JointMajority(MajorityQuorum(make_node_ids(*voters))), make_node_ids(*learners))
 
 
-def make_proposal(number: int, origin: int = 1, *, settled: int = 0, data: bytes = b"") -> Command:
+def make_draft(number: int, origin: int = 1, *, settled: int = 0, data: bytes = b"") -> Command:
     """Build the command with the sequence number ``number`` from the node ``origin``."""
     return Command(CommandId(NodeId(origin), 1, number), settled, data)
 
@@ -42,7 +42,7 @@ def make_storage(configuration: Configuration, terms: Sequence[int] = ()) -> Mem
     """
     disk = MemoryStorage(RaftSnapshot(INITIAL_POSITION, configuration))
     entries = tuple(
-        Entry(Index(1 + nth), Term(term), make_proposal(nth, origin=100 + term)) for nth, term in enumerate(terms, 1)
+        Entry(Index(1 + nth), Term(term), make_draft(nth, origin=100 + term)) for nth, term in enumerate(terms, 1)
     )
     disk.write(PersistRequest(entries=entries))
     return disk

@@ -10,7 +10,7 @@ import pytest
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.membership import Change, ChangeKind, JointTransition, MembershipChange
 from bot.consensus.raft.options import Options
-from tests.consensus.cluster import Cluster, make_configuration, make_proposal
+from tests.consensus.cluster import Cluster, make_configuration, make_draft
 
 pytestmark = pytest.mark.slow
 
@@ -21,7 +21,7 @@ def test_leader_over_the_uncommitted_size_limit_still_leaves_joint_configuration
     cluster.lead(1)
     without = (Change(ChangeKind.REMOVE, NodeId(3)),)
     cluster[1].propose(MembershipChange(without, JointTransition.IMPLICIT))
-    cluster[1].propose(make_proposal(1, data=bytes(100)))
+    cluster[1].propose(make_draft(1, data=bytes(100)))
     cluster.round()
     for node in (2, 3):
         cluster.process_ready(node)

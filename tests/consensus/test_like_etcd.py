@@ -7,7 +7,7 @@ from bot.consensus.quorum import NodeId
 from bot.consensus.raft.membership import Change, ChangeKind, JointTransition, MembershipChange
 from bot.consensus.raft.messages import AppendEntriesResponse
 from bot.consensus.raft.roles import RaftRole
-from tests.consensus.cluster import Cluster, make_configuration, make_proposal
+from tests.consensus.cluster import Cluster, make_configuration, make_draft
 
 pytestmark = pytest.mark.slow
 
@@ -32,12 +32,12 @@ def test_leadership_transfer_to_the_leader_itself_cancels_a_pending_transfer() -
     leader = cluster.lead(1)
     cluster.isolate(3)
     leader.transfer_leadership(THREE)
-    cluster.propose(1, make_proposal(1))
+    cluster.propose(1, make_draft(1))
 
     leader.transfer_leadership(ONE)
-    cluster.propose(1, make_proposal(2))
+    cluster.propose(1, make_draft(2))
 
-    assert cluster.list_applied_proposals(1) == [make_proposal(2).id]
+    assert cluster.list_applied_proposals(1) == [make_draft(2).id]
 
 
 @pytest.mark.parametrize("transition", [JointTransition.IMPLICIT, JointTransition.EXPLICIT])

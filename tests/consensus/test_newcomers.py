@@ -4,7 +4,7 @@ import pytest
 
 from bot.basics.vocabulary import Index
 from bot.consensus.raft.membership import Change, ChangeKind, MembershipChange
-from tests.consensus.cluster import Cluster, make_configuration, make_node_ids, make_proposal
+from tests.consensus.cluster import Cluster, make_configuration, make_draft, make_node_ids
 
 pytestmark = pytest.mark.slow
 
@@ -16,7 +16,7 @@ BEYOND = 200
 def test_new_learner_accepts_a_snapshot_older_than_its_membership_and_catches_up() -> None:
     cluster = Cluster(make_configuration([1, 2, 3]), strangers=1)
     leader = cluster.lead(LEADER)
-    cluster.propose(LEADER, *(make_proposal(number) for number in range(1, 6)))
+    cluster.propose(LEADER, *(make_draft(number) for number in range(1, 6)))
     (leader_id,) = make_node_ids(LEADER)
     cluster.disks[leader_id].save(leader.create_snapshot(b"state"))
     cluster.disks[leader_id].compact(leader.member.log.applied)

@@ -7,7 +7,7 @@ from bot.consensus.raft.entry import Entry, Position, ProposerSession, RaftSnaps
 from bot.consensus.raft.membership import Change, ChangeKind, MembershipChange
 from bot.consensus.raft.messages import AppendEntries, InstallSnapshot
 from bot.consensus.raft.node import RaftNode
-from tests.consensus.cluster import INITIAL_POSITION, make_configuration, make_node_ids, make_proposal, make_storage
+from tests.consensus.cluster import INITIAL_POSITION, make_configuration, make_draft, make_node_ids, make_storage
 
 pytestmark = pytest.mark.slow
 
@@ -18,7 +18,7 @@ def test_snapshot_received_while_applying_entries_supersedes_those_entries() -> 
     disk = make_storage(before)
     node = RaftNode(me, disk)
     change = MembershipChange((Change(ChangeKind.LEARNER, learner),))
-    entries = (Entry(Index(2), Term(1), make_proposal(1)), Entry(Index(3), Term(1), change))
+    entries = (Entry(Index(2), Term(1), make_draft(1)), Entry(Index(3), Term(1), change))
     node.step(AppendEntries(leader, me, Term(1), INITIAL_POSITION, entries, Index(3)))
     applying = node.take_ready()
     assert applying.apply == entries

@@ -25,7 +25,7 @@ from bot.consensus.raft.node import RaftNode
 from bot.consensus.raft.options import Options
 from bot.consensus.raft.ready import PersistRequest
 from bot.consensus.raft.roles import RaftRole
-from tests.consensus.cluster import INITIAL_POSITION, Cluster, make_configuration, make_proposal, make_storage
+from tests.consensus.cluster import INITIAL_POSITION, Cluster, make_configuration, make_draft, make_storage
 from tests.consensus.memory_storage import MemoryStorage
 
 pytestmark = pytest.mark.slow
@@ -158,7 +158,7 @@ def test_leader_steps_down_without_contact_to_a_majority() -> None:
     cluster.tick(LONG, 1)
 
     assert cluster[1].member.role is RaftRole.FOLLOWER
-    cluster[1].propose(make_proposal(1))
+    cluster[1].propose(make_draft(1))
     cluster.settle()
     assert cluster.list_drop_reasons(1) == ["no leader is known"]
 
@@ -202,11 +202,11 @@ def test_entries_of_earlier_terms_commit_only_with_an_entry_of_the_current_term(
 def test_conflicting_log_suffix_of_an_old_leader_is_overwritten() -> None:
     cluster = Cluster(THREE)
     cluster.lead(1)
-    cluster.propose(1, make_proposal(1))
+    cluster.propose(1, make_draft(1))
     cluster.isolate(1)
-    cluster.propose(1, make_proposal(2), make_proposal(3), make_proposal(4))
+    cluster.propose(1, make_draft(2), make_draft(3), make_draft(4))
     cluster.lead(2)
-    cluster.propose(2, make_proposal(1, origin=2))
+    cluster.propose(2, make_draft(1, origin=2))
 
     cluster.isolate()
     cluster.tick(LONG)
@@ -217,15 +217,15 @@ def test_conflicting_log_suffix_of_an_old_leader_is_overwritten() -> None:
     assert (
         cluster.list_applied_proposals(1)
         == cluster.list_applied_proposals(2)
-        == [make_proposal(1).id, make_proposal(1, origin=2).id]
+        == [make_draft(1).id, make_draft(1, origin=2).id]
     )
 
 
 def test_conflicting_log_suffix_is_overwritten_even_if_not_yet_persisted() -> None:
     disk = make_storage(THREE)
     node = RaftNode(THIRD, disk)
-    old = tuple(Entry(Index(nth), Term(2), make_proposal(nth)) for nth in (2, 3, 4))
-    new = (Entry(Index(3), Term(3), make_proposal(1, origin=2)),)
+    old = tuple(Entry(Index(nth), Term(2), make_draft(nth)) for nth in (2, 3, 4))
+    new = (Entry(Index(3), Term(3), make_draft(1, origin=2)),)
     node.step(AppendEntries(ONE, THIRD, Term(2), INITIAL_POSITION, old, INITIAL_POSITION.index))
     node.step(AppendEntries(TWO, THIRD, Term(3), make_position(2, 2), new, INITIAL_POSITION.index))
 
@@ -249,7 +249,7 @@ def test_stale_short_append_does_not_truncate_matching_entries() -> None:
 def test_follower_rejects_an_append_when_the_previous_entry_is_missing() -> None:
     disk = make_storage(THREE, terms=(1,))
     node = RaftNode(THIRD, disk)
-    beyond = (Entry(Index(5), Term(1), make_proposal(1)),)
+    beyond = (Entry(Index(5), Term(1), make_draft(1)),)
 
     node.step(AppendEntries(ONE, THIRD, Term(1), make_position(4, 1), beyond, INITIAL_POSITION.index))
 
@@ -262,7 +262,7 @@ def test_heartbeat_commit_index_is_capped_at_the_followers_match_index() -> None
     cluster = Cluster(THREE)
     cluster.lead(1)
     cluster.isolate(3)
-    cluster.propose(1, make_proposal(1))
+    cluster.propose(1, make_draft(1))
     assert cluster[1].member.log.committed == 3
 
     cluster[1].tick()
@@ -278,7 +278,7 @@ def test_heartbeat_commit_index_is_capped_at_the_followers_match_index() -> None
 def test_leader_counts_itself_toward_commit_only_after_persisting_the_entry() -> None:
     cluster = Cluster(make_configuration((1,)))
     leader = cluster.lead(1)
-    leader.propose(make_proposal(1))
+    leader.propose(make_draft(1))
 
     ready = leader.take_ready()
     assert [entry.index for entry in ready.persist.entries] == [3]
@@ -293,7 +293,7 @@ def test_follower_majority_commits_an_entry_before_the_leader_has_persisted_it()
     """§10.2.1: a majority does not need the leader."""
     cluster = Cluster(THREE)
     leader = cluster.lead(1)
-    leader.propose(make_proposal(1))
+    leader.propose(make_draft(1))
 
     cluster.wire += leader.take_ready().early
     cluster.deliver()
@@ -325,7 +325,7 @@ def test_a_leader_that_was_replaced_answers_no_read() -> None:
     cluster.lead(1)
     cluster.isolate(1)
     cluster.lead(2)
-    cluster.propose(2, make_proposal(1, origin=2))
+    cluster.propose(2, make_draft(1, origin=2))
     assert cluster[1].member.role is RaftRole.LEADER
 
     read = cluster.read(1)
@@ -358,7 +358,7 @@ def test_replayed_read_confirmation_does_not_let_a_deposed_leader_answer_reads()
 def test_read_waits_until_the_new_leader_commits_an_entry_in_its_term() -> None:
     cluster = Cluster(THREE)
     cluster.lead(1)
-    cluster.propose(1, make_proposal(1))
+    cluster.propose(1, make_draft(1))
     old = cluster[2].member.log.committed
     cluster.elect(2)
 
@@ -374,7 +374,7 @@ def test_follower_gets_its_read_index_from_the_leader() -> None:
     cluster = Cluster(THREE)
     cluster.lead(1)
     cluster.isolate(3)
-    cluster.propose(1, make_proposal(1))
+    cluster.propose(1, make_draft(1))
     cluster.isolate()
 
     read = cluster.read(3)
@@ -390,7 +390,7 @@ def test_leadership_transfer_catches_up_the_successor_and_elects_it_in_the_next_
     cluster = Cluster(THREE)
     term = cluster.lead(1).member.term
     cluster.isolate(3)
-    cluster.propose(1, make_proposal(1))
+    cluster.propose(1, make_draft(1))
     cluster.isolate()
 
     cluster[1].transfer_leadership(THIRD)
@@ -398,7 +398,7 @@ def test_leadership_transfer_catches_up_the_successor_and_elects_it_in_the_next_
 
     assert cluster[3].member.role is RaftRole.LEADER
     assert cluster[3].member.term == term + 1
-    assert cluster.list_applied_proposals(3) == [make_proposal(1).id]
+    assert cluster.list_applied_proposals(3) == [make_draft(1).id]
     told = [type(message) for message in cluster.delivered if message.source == 1 and message.target == 3]
     assert told.index(TimeoutNow) > told.index(AppendEntries)
 
@@ -409,12 +409,12 @@ def test_leadership_transfer_blocks_proposals_and_is_aborted_after_a_timeout() -
     cluster.isolate(3)
     cluster[1].transfer_leadership(THIRD)
 
-    cluster.propose(1, make_proposal(1))
+    cluster.propose(1, make_draft(1))
     assert cluster.list_drop_reasons(1) == ["leadership is being transferred"]
     cluster.tick(LONG, 1, 2)
-    cluster.propose(1, make_proposal(1))
+    cluster.propose(1, make_draft(1))
 
-    assert cluster.list_applied_proposals(1) == [make_proposal(1).id]
+    assert cluster.list_applied_proposals(1) == [make_draft(1).id]
 
 
 # Membership (§4)
@@ -431,12 +431,12 @@ def test_a_joint_configuration_needs_both_majorities(majority: tuple[int, int]) 
     assert str(cluster[1].member.configuration.voters) == "(1 4 5)&&(1 2 3)"
 
     cluster.isolate(*majority)
-    cluster.propose(1, make_proposal(1))
+    cluster.propose(1, make_draft(1))
     assert cluster.list_applied_proposals(1) == []
     cluster.isolate()
     cluster.tick(2, 1)
 
-    assert cluster.list_applied_proposals(1) == [make_proposal(1).id]
+    assert cluster.list_applied_proposals(1) == [make_draft(1).id]
 
 
 def test_joint_configuration_ends_automatically_and_removed_voters_are_not_needed() -> None:
@@ -447,9 +447,9 @@ def test_joint_configuration_ends_automatically_and_removed_voters_are_not_neede
     assert cluster[4].member.configuration == make_configuration((1, 4, 5))
 
     cluster.isolate(2, 3)
-    cluster.propose(1, make_proposal(1))
+    cluster.propose(1, make_draft(1))
 
-    assert cluster.list_applied_proposals(5) == [make_proposal(1).id]
+    assert cluster.list_applied_proposals(5) == [make_draft(1).id]
 
 
 def test_second_membership_change_is_dropped_until_the_first_is_applied() -> None:
@@ -466,7 +466,7 @@ def test_learner_replicates_entries_but_neither_campaigns_nor_counts_toward_quor
     cluster = Cluster(make_configuration((1, 2), learners=(3,)))
     cluster.lead(1)
     cluster.isolate(2)
-    cluster.propose(1, make_proposal(1))
+    cluster.propose(1, make_draft(1))
     assert cluster[3].member.log.last_index == 3
     assert cluster.list_applied_proposals(1) == []
 
@@ -476,7 +476,7 @@ def test_learner_replicates_entries_but_neither_campaigns_nor_counts_toward_quor
     cluster.isolate()
     cluster.tick(1, 1)
 
-    assert cluster.list_applied_proposals(3) == [make_proposal(1).id]
+    assert cluster.list_applied_proposals(3) == [make_draft(1).id]
 
 
 def test_removed_leader_steps_down_and_remaining_members_keep_committing() -> None:
@@ -486,10 +486,10 @@ def test_removed_leader_steps_down_and_remaining_members_keep_committing() -> No
     assert cluster[1].member.role is RaftRole.FOLLOWER
 
     cluster.tick(LONG)
-    cluster.propose(2, make_proposal(1))
+    cluster.propose(2, make_draft(1))
 
     assert cluster[2].member.configuration == make_configuration((2, 3))
-    assert cluster.list_applied_proposals(2) == cluster.list_applied_proposals(3) == [make_proposal(1).id]
+    assert cluster.list_applied_proposals(2) == cluster.list_applied_proposals(3) == [make_draft(1).id]
     assert cluster[1].member.term == 2
 
 
@@ -500,31 +500,31 @@ def test_follower_forwards_proposals_to_the_leader() -> None:
     cluster = Cluster(THREE)
     cluster.lead(1)
 
-    cluster.propose(3, make_proposal(1, origin=3), make_proposal(2, origin=3))
+    cluster.propose(3, make_draft(1, origin=3), make_draft(2, origin=3))
 
-    assert cluster.list_applied_proposals(3) == [make_proposal(1, origin=3).id, make_proposal(2, origin=3).id]
+    assert cluster.list_applied_proposals(3) == [make_draft(1, origin=3).id, make_draft(2, origin=3).id]
 
 
 def test_duplicate_proposal_is_applied_once() -> None:
     cluster = Cluster(THREE)
     cluster.lead(1)
-    cluster[1].propose(make_proposal(1))
-    cluster.propose(3, make_proposal(1))
-    cluster.propose(1, make_proposal(1), make_proposal(2))
+    cluster[1].propose(make_draft(1))
+    cluster.propose(3, make_draft(1))
+    cluster.propose(1, make_draft(1), make_draft(2))
 
-    assert cluster.list_applied_proposals(2) == [make_proposal(1).id, make_proposal(2).id]
+    assert cluster.list_applied_proposals(2) == [make_draft(1).id, make_draft(2).id]
 
 
 def test_duplicate_proposal_is_applied_once_after_full_restart_and_leader_change() -> None:
     cluster = Cluster(THREE)
     cluster.lead(1)
-    cluster.propose(1, make_proposal(1))
+    cluster.propose(1, make_draft(1))
     for node in cluster.nodes:
         cluster.start(node)
     cluster.lead(2)
-    cluster.propose(3, make_proposal(1))
+    cluster.propose(3, make_draft(1))
 
-    assert cluster.list_applied_proposals(1) == cluster.list_applied_proposals(2) == [make_proposal(1).id]
+    assert cluster.list_applied_proposals(1) == cluster.list_applied_proposals(2) == [make_draft(1).id]
 
 
 @pytest.mark.parametrize("asked_of", [1, 2])
@@ -532,7 +532,7 @@ def test_uncommitted_proposal_retried_after_failover_is_applied_once(asked_of: i
     """The proposal is in the tail of the next leader's log, and that leader has applied nothing of it."""
     cluster = Cluster(THREE)
     cluster.lead(1)
-    cluster[1].propose(make_proposal(1))
+    cluster[1].propose(make_draft(1))
     cluster.process_ready(1)
     cluster.deliver()
     cluster.process_ready(2)
@@ -543,29 +543,29 @@ def test_uncommitted_proposal_retried_after_failover_is_applied_once(asked_of: i
     cluster.elect(2)
     cluster.isolate()
 
-    cluster.propose(asked_of, make_proposal(1))
+    cluster.propose(asked_of, make_draft(1))
     cluster.tick(1, 2)
 
     assert (
         cluster.list_applied_proposals(1)
         == cluster.list_applied_proposals(2)
         == cluster.list_applied_proposals(3)
-        == [make_proposal(1).id]
+        == [make_draft(1).id]
     )
 
 
 def test_dropped_proposal_reports_the_reason_and_can_be_retried() -> None:
     cluster = Cluster(THREE, options=replace(Options(), uncommitted_size=10))
-    cluster.propose(3, make_proposal(1, origin=3))
+    cluster.propose(3, make_draft(1, origin=3))
     assert cluster.list_drop_reasons(3) == ["no leader is known"]
 
     leader = cluster.lead(1)
-    leader.propose(make_proposal(1, data=b"12345678"))
-    cluster.propose(1, make_proposal(2, data=b"123"))
+    leader.propose(make_draft(1, data=b"12345678"))
+    cluster.propose(1, make_draft(2, data=b"123"))
     assert cluster.list_drop_reasons(1) == ["too much is uncommitted"]
-    cluster.propose(1, make_proposal(2, data=b"123"))
+    cluster.propose(1, make_draft(2, data=b"123"))
 
-    assert cluster.list_applied_proposals(1) == [make_proposal(1).id, make_proposal(2).id]
+    assert cluster.list_applied_proposals(1) == [make_draft(1).id, make_draft(2).id]
 
 
 def test_leaving_joint_configuration_ignores_the_uncommitted_size_limit() -> None:
@@ -573,7 +573,7 @@ def test_leaving_joint_configuration_ignores_the_uncommitted_size_limit() -> Non
     cluster = Cluster(THREE, strangers=1, options=replace(Options(), uncommitted_size=1, apply_size=1))
     cluster.lead(1)
     swap = make_membership_change((ChangeKind.VOTER, 4), (ChangeKind.REMOVE, 3))
-    cluster.propose(1, swap, make_proposal(1, data=b"12345678"))
+    cluster.propose(1, swap, make_draft(1, data=b"12345678"))
 
     assert cluster.list_drop_reasons(1) == []
     assert cluster[1].member.configuration == make_configuration((1, 2, 4))
@@ -587,7 +587,7 @@ def test_installed_snapshot_restores_configuration_and_proposal_deduplication(re
     cluster = Cluster(THREE, strangers=1)
     cluster.lead(1)
     cluster.isolate(3)
-    cluster.propose(1, make_proposal(1), make_membership_change((ChangeKind.LEARNER, 4)))
+    cluster.propose(1, make_draft(1), make_membership_change((ChangeKind.LEARNER, 4)))
     end = cluster[1].member.log.applied
     cluster.disks[ONE].save(cluster[1].create_snapshot(b"state"))
     cluster.disks[ONE].compact(end)
@@ -602,8 +602,8 @@ def test_installed_snapshot_restores_configuration_and_proposal_deduplication(re
     cluster[1].transfer_leadership(THIRD)
     cluster.settle()
     assert cluster[3].member.role is RaftRole.LEADER
-    cluster.propose(3, make_proposal(1), make_proposal(2))
-    assert cluster.list_applied_proposals(3) == [make_proposal(2).id]
+    cluster.propose(3, make_draft(1), make_draft(2))
+    assert cluster.list_applied_proposals(3) == [make_draft(2).id]
 
 
 def test_snapshot_matching_existing_entries_does_not_truncate_the_log() -> None:

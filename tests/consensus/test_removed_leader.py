@@ -9,7 +9,7 @@ import pytest
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.membership import Change, ChangeKind, MembershipChange
 from bot.consensus.raft.roles import RaftRole
-from tests.consensus.cluster import Cluster, make_configuration, make_node_ids, make_proposal
+from tests.consensus.cluster import Cluster, make_configuration, make_draft, make_node_ids
 
 pytestmark = pytest.mark.slow
 
@@ -27,7 +27,7 @@ def make_cluster_with_removed_leader(*others: int, down: tuple[int, ...] = ()) -
     cluster.isolate(*down)
     cluster[1].propose(WITHOUT_1)
     cluster.round()
-    cluster[1].propose(make_proposal(1))
+    cluster[1].propose(make_draft(1))
     for node in make_node_ids(*others) - make_node_ids(*down):
         cluster.process_ready(node)
     cluster.deliver()
@@ -54,8 +54,8 @@ def test_remaining_members_elect_a_leader_although_the_removed_leader_has_a_long
     (leader,) = leaders(cluster)
     assert leader in set(others) - set(down)
     assert cluster[leader].member.configuration == make_configuration(others)
-    cluster.propose(leader, make_proposal(2))
-    assert cluster.list_applied_proposals(leader) == [make_proposal(2).id]
+    cluster.propose(leader, make_draft(2))
+    assert cluster.list_applied_proposals(leader) == [make_draft(2).id]
 
 
 def test_vote_request_passes_the_candidates_commit_index_to_voters() -> None:

@@ -6,7 +6,7 @@ from bot.cluster.raft.journal import format_membership_change
 from bot.consensus.quorum import NodeId
 from bot.consensus.raft.membership import MembershipChange
 from bot.consensus.raft.membership_steps import MAX_LAG_ENTRIES, choose_next_step
-from tests.consensus.cluster import Cluster, make_configuration, make_node_ids, make_proposal
+from tests.consensus.cluster import Cluster, make_configuration, make_draft, make_node_ids
 
 pytestmark = pytest.mark.slow
 
@@ -52,7 +52,7 @@ def test_lagging_or_silent_learner_is_not_promoted_to_voter(entries: int, ticks:
     assert choose_next_step(member, make_node_ids(1, 2), make_node_ids(2)) is not None
     cluster.isolate(2)
 
-    cluster.propose(1, *map(make_proposal, range(entries)))
+    cluster.propose(1, *map(make_draft, range(entries)))
     cluster.tick(ticks, 1)
 
     assert choose_next_step(member, make_node_ids(1, 2), make_node_ids(2)) is None

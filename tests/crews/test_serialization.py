@@ -147,7 +147,7 @@ RELEASED_KEYS = {
     "LeftOut": "line why",
     "ProposedDependency": "item needs why",
     "IssueAtWork": "id item state title task summary",
-    "EarlierWish": "words your_reply",
+    "EarlierPlanFeedback": "words your_reply",
     "WorkSearch": "item_count repository_count candidates added",
     "Match": "theory work",
     "Comparison": "theory work matches engine model names_gaps fault unjudged",

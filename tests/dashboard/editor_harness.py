@@ -6,10 +6,10 @@ from html.parser import HTMLParser
 import httpx2
 
 from bot.crews.port import CrewRequest, Finished, Step
-from bot.crews.proposal import LeftOut, LeftOutKind, Proposal
+from bot.crews.split_draft import LeftOut, LeftOutKind, SplitDraft
 from bot.dashboard.web import Dashboard
-from bot.features.agents.proposals.facts import SPLITS
 from bot.features.agents.sessions.yjs.store import EditStore
+from bot.features.agents.split_drafts.facts import SPLITS
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.record.draft import DraftAuthorKind
 from tests.dashboard.visitor import SETTINGS, Visitor, build_dashboard_parts
@@ -59,7 +59,7 @@ class PlannedSite(Site):
 
     def __init__(self) -> None:
         question = LeftOut("T3", "Mail or pager?", LeftOutKind.QUESTION)
-        self.answer = Finished((), DraftAuthorKind.CREW, proposal=Proposal((FIRST,), (question,)))
+        self.answer = Finished((), DraftAuthorKind.CREW, proposal=SplitDraft((FIRST,), (question,)))
         super().__init__(course=SimulationSettings(crew=self._plan))
         self.edit_body("anna", HERE, PLAN)
         self.tell("/ecos split")

@@ -51,7 +51,7 @@ MANUAL = Work(
     summary="The page on slugs has a new section with an example.",
 )
 OBJECTION = ReviewObjection("A cut can leave a hyphen at the end: `slugify('a b', 2)` gives `a-`.", "src/slug.ts:4")
-MENDED = replace(
+FIXED = replace(
     FEATURE,
     files={"src/slug.ts": CODE.replace("slug.slice(0, maxLength)", 'slug.substring(0, maxLength).replace(/-$/, "")')},
     summary="`slugify` takes an optional `maxLength`, and drops a hyphen that the cut leaves at the end.",
@@ -84,7 +84,7 @@ def play_repair(**more):
     night = play_objection(**more)
     pull = f"gerivdb/{night.pulls[API].replace('#', '/')}"
     Visitor(night, "anna").post("/actions/changes", item=pull, text=REMARK)
-    night.works[night.issue] = MENDED
+    night.works[night.issue] = FIXED
     night.do_next_issue()
     return night
 

@@ -8,8 +8,8 @@ from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.lab.sandbox import acts
 from bot.record.inbound import DashboardCommandSubmitted, TerminalCommandSubmitted
 from bot.record.payload import Received
-from bot.state.feature_tables.joint_runs import has_active_joint_run
-from bot.work.joint import map_issues_to_joint_plans
+from bot.state.feature_tables.shared_runs import has_active_shared_run
+from bot.work.shared_runs import map_issues_to_plans_with_shared_runs
 from bot.work.status import build_work_for_readers
 from tests.dashboard.editor_harness import PolledSite, Site, build_site_with_split
 from tests.dashboard.visitor import Visitor, parse_form_fields, sign_in_with_key
@@ -64,7 +64,7 @@ def test_only_the_operator_may_choose_run_together_when_approving_a_split():
     assert rita.post(APPROVE, **parse_form_fields(ritas_page, APPROVE), together="yes").status_code == 403
 
     assert operator.post(APPROVE, **form).status_code == 303
-    assert has_active_joint_run(site.get_item_id(HERE), site.state)
+    assert has_active_shared_run(site.get_item_id(HERE), site.state)
     site.settle()
     assert site.filed()
 
@@ -76,7 +76,7 @@ def test_together_is_preselected_for_an_untracked_issue_and_covers_the_filed_iss
     assert '<option value="yes" selected>' in page
     operator.post(APPROVE, **parse_form_fields(page, APPROVE) | {"together": "yes"})
     site.settle()
-    plans = map_issues_to_joint_plans(build_work_for_readers(site.state, None))
+    plans = map_issues_to_plans_with_shared_runs(build_work_for_readers(site.state, None))
     assert [plans.get(issue.at) for issue in site.filed()] == [site.get_item_id(HERE)] * 3
 
 

@@ -7,8 +7,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from bot.dashboard.drafts.document import render_document
 from bot.dashboard.markdown import render_markdown
-from bot.dashboard.proposals.document import render_document
 
 PIECES = (
     *"\n`*_|[]()<>!#&;:-\\ ",

@@ -7,9 +7,9 @@ import pytest
 
 from bot.basics.vocabulary import Language
 from bot.crews.port import Finished
-from bot.crews.proposal import Proposal
+from bot.crews.split_draft import SplitDraft
 from bot.features.agents.split.editing import find_changed_fields, read_fields, write_fields
-from bot.features.plans.drafts.proposal_editing import ProposalEditSubmitted
+from bot.features.plans.drafts.comment_editing import DraftCommentEditSubmitted
 from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
 from bot.record.draft import CrewFault, DraftAuthorKind
 from tests.dashboard.editor_harness import DraftForm, PlannedSite, PolledSite, Site, build_site_with_split
@@ -101,7 +101,7 @@ def test_edit_without_write_rights_or_csrf_token_changes_nothing():
         refusal = anna.post(path, **fields | {"csrf": "old"})
         assert (refusal.status_code, "N1.title: Other" in refusal.text) == (403, True)
     text = site.log_calls.build_text("Other", site.get_item_id(HERE))
-    edit = ProposalEditSubmitted(site.get_item_id(HERE), fields["draft"], tom.user, fields["version"], text.id)
+    edit = DraftCommentEditSubmitted(site.get_item_id(HERE), fields["draft"], tom.user, fields["version"], text.id)
     site.run(site.log_calls.submit_and_await_decision(edit, text))
     site.settle()
     assert site.proposal().body == before
@@ -196,7 +196,7 @@ def test_revision_gives_the_planner_answers_and_edits_and_leads_to_the_new_propo
     typed = {"answer-1": "By mail", "wish": "Shorter --agent other", "N1.title": "Measure it"}
     assert "has not seen your answers" in form.press("approve", typed).text
     assert "Answers and wishes are not" in form.press("save-draft").text
-    site.answer = replace(site.answer, proposal=Proposal((replace(FIRST, title="Revised"),), ()))
+    site.answer = replace(site.answer, proposal=SplitDraft((replace(FIRST, title="Revised"),), ()))
 
     new_path = form.press("revise").headers["location"]
 

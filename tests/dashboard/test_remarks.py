@@ -9,7 +9,7 @@ import pytest
 
 from bot.basics.vocabulary import Permission
 from bot.dashboard.review import store as notes
-from bot.dashboard.review.remarks import comments
+from bot.dashboard.review.feedback import comments
 from bot.dashboard.web import Dashboard
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits

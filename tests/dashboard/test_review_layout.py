@@ -11,8 +11,8 @@ from bot.lab.sandbox import acts
 from tests.dashboard.mornings_harness import (
     FAILED_TEST,
     FEATURE,
+    FIXED,
     MANUAL,
-    MENDED,
     OBJECTION,
     REMARK,
     fail_test,
@@ -128,7 +128,7 @@ def test_line_comment_is_listed_apart_only_once_its_line_is_gone():
     text = read_review(night).unfolded
     assert (text.count("Why slice?"), "Open comments" in text) == (1, False)
 
-    night.act_and_settle(acts.Push, "anna", night.pulls[API], MENDED.files)
+    night.act_and_settle(acts.Push, "anna", night.pulls[API], FIXED.files)
 
     text = read_review(night).unfolded
     assert (text.count("Why slice?"), "Open comments" in text) == (1, True)
@@ -173,7 +173,7 @@ def test_failure_that_has_stopped_a_merge_still_stands_once():
 def test_repair_opens_the_work_as_it_is_now_and_folds_what_it_discarded():
     page = read_review(play_repair())
 
-    assert all(normalize(fact) in page.unfolded for fact in ("slug.substring(", MENDED.summary, REMARK))
+    assert all(normalize(fact) in page.unfolded for fact in ("slug.substring(", FIXED.summary, REMARK))
     for discarded in map(normalize, ("slug.slice(", SUMMARY, OBJECTION.text)):
         assert (discarded in page.whole, discarded in page.unfolded) == (True, False), discarded
 
@@ -184,7 +184,7 @@ def test_issues_of_one_pull_request_each_have_their_diff_until_another_commit_co
     text = read_review(night).unfolded
     assert text.index("slug.slice(") < text.index(MANUAL.summary) < text.index("## Short slugs")
 
-    night.act_and_settle(acts.Push, "anna", night.pulls[API], MENDED.files)
+    night.act_and_settle(acts.Push, "anna", night.pulls[API], FIXED.files)
 
     text = read_review(night).unfolded
     assert ("slug.slice(" in text, text.count("slug.substring(")) == (False, 1)

@@ -14,10 +14,10 @@ from bot.config.dashboard import AnonymousAccess, DashboardSettings
 from bot.dashboard import actions
 from bot.dashboard.actions import FORM_HANDLERS
 from bot.dashboard.cookies import SignedCookies, SignInSession
+from bot.dashboard.drafts.page import read_draft_text
 from bot.dashboard.page import BotParts, Forbidden, NotFound, Request, can_read_all_repositories
 from bot.dashboard.pages import merging
 from bot.dashboard.pages.deliveries import _refers_only_to, may_open_cause
-from bot.dashboard.proposals.page import read_draft_text
 from bot.dashboard.review import dropping
 from bot.dashboard.review.proofs import fit_plan_review
 from bot.dashboard.runs import pages as run_pages
@@ -36,7 +36,7 @@ from bot.features.plans.drafts.table import Draft
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.draft import DraftPurpose
 from bot.record.link import Provenance
-from bot.record.observed import STAND_IN_USER_ID
+from bot.record.observed import PLACEHOLDER_USER_ID
 from bot.record.policy import Agent
 from bot.runner_api.preflight.report import CommandLines, CommandSearch
 from bot.state.feature_tables.claims import ClaimHolder
@@ -290,7 +290,7 @@ async def test_merge_form_needs_write_rights_and_only_an_operator_turns_merging_
     monkeypatch.setattr(merging, "cancel_merge", submit)
     monkeypatch.setattr(merging, "turn_on_merging", submit)
     state = build_state()
-    state.app = replace(APP, user=STAND_IN_USER_ID)
+    state.app = replace(APP, user=PLACEHOLDER_USER_ID)
     viewer, parts = await build_viewer(ANNA, {API: role}, state, operators=operators, **OPEN_TO_ALL)
     path = {"owner": "acme", "repo": "api", "number": 1}
     with pytest.raises(outcome):

@@ -13,7 +13,7 @@ from tests.features.agents.runs.run_harness import WAZAA
 
 pytestmark = pytest.mark.slow
 
-WISH = "round <i>half</i> to even"
+PLAN_FEEDBACK = "round <i>half</i> to even"
 ESCAPED_WISH = "round &lt;i&gt;half&lt;/i&gt; to even"
 
 
@@ -31,7 +31,7 @@ def push(night, job, review=None):
 
 
 def test_story_has_the_description_each_criterion_and_the_answered_question():
-    night = NightHarness([Work("Sum", body=f"{WISH}\n\n## Acceptance criteria\n- Adds\n- Rounds")])
+    night = NightHarness([Work("Sum", body=f"{PLAN_FEEDBACK}\n\n## Acceptance criteria\n- Adds\n- Rounds")])
     night.limit(attempts=1)
     night.end(night.job(), AgentAttemptEnding.NO_CHANGE)
     night.settle()
@@ -57,13 +57,13 @@ def test_request_waits_and_then_stands_with_the_repair_that_answers_it(way):
     [pull_name] = night.pulls.values()
     pull = night.get_item_id(pull_name)
     if way == "review":
-        night.act(acts.Review("tom", WAZAA, pull.number, WISH, verdict="changes_requested"))
+        night.act(acts.Review("tom", WAZAA, pull.number, PLAN_FEEDBACK, verdict="changes_requested"))
     elif way == "check":
-        night.act(acts.SetStatus("anna", WAZAA, WISH, "failure", pull.number))
+        night.act(acts.SetStatus("anna", WAZAA, PLAN_FEEDBACK, "failure", pull.number))
     elif way == "conflict":
         night.run(night.log_calls.submit_and_await_decision(ConflictSeen(pull, night.state.head_commits[pull])))
     else:
-        night.comment_and_settle("anna", pull_name if way == "pull" else night.issue, f"/ecos repair {WISH}")
+        night.comment_and_settle("anna", pull_name if way == "pull" else night.issue, f"/ecos repair {PLAN_FEEDBACK}")
     night.settle()
     [request] = read_issue(night)["story"]["waiting_requests"]
 
@@ -84,11 +84,13 @@ def test_request_waits_and_then_stands_with_the_repair_that_answers_it(way):
 @pytest.mark.long
 def test_request_stands_with_its_own_issue_and_loses_its_words_with_its_comment():
     night = play_night([Work("Sum"), Work("Round")])
-    comment = night.act(acts.Comment("anna", WAZAA, night.get_item_id(night.issues[1]).number, f"/ecos repair {WISH}"))
+    comment = night.act(
+        acts.Comment("anna", WAZAA, night.get_item_id(night.issues[1]).number, f"/ecos repair {PLAN_FEEDBACK}")
+    )
     night.settle()
     assert read_issue(night)["story"]["waiting_requests"] == []
     push(night, night.job())
-    assert read_issue(night, 1)["deliveries"][1]["requests"][0]["text"] == WISH
+    assert read_issue(night, 1)["deliveries"][1]["requests"][0]["text"] == PLAN_FEEDBACK
     assert ESCAPED_WISH not in Visitor(night).html(night.path)
 
     night.act(acts.DeleteComment("anna", comment.id))

@@ -5,7 +5,7 @@ from copy import replace
 
 from bot.basics.vocabulary import Language, Permission, RepoName
 from bot.crews.port import Finished
-from bot.crews.proposal import Proposal, ProposedIssue
+from bot.crews.split_draft import ProposedIssue, SplitDraft
 from bot.features.agents.runs.head_tests.arguments import AskForHeadTest
 from bot.findings.kinds import FindingKind
 from bot.lab.sandbox import acts
@@ -15,7 +15,7 @@ from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.record.clients import AgentAttemptEnding
 from bot.record.draft import DraftAuthorKind
-from bot.record.looks import COPY_PROFILE, CopySource, CopyTask
+from bot.record.previews import COPY_PROFILE, CopySource, CopyTask
 from bot.record.proof import (
     BaseComparison,
     BrokenFile,
@@ -47,7 +47,7 @@ from tests.replica.virtual import SimulationSettings
 OBJECTION = ReviewObjection("It deletes all saved_patterns.", "store.py:3")
 BROKEN_FILE = BrokenFile("data/tax_rates.yml", FileFault.DOES_NOT_PARSE, 3, "found a tab")
 QUESTION = "Round half_even, or up?"
-WISH = "Weigh everything in kilos"
+PLAN_FEEDBACK = "Weigh everything in kilos"
 LATER_PART = "Print the labels"
 
 
@@ -283,13 +283,13 @@ def object_to_plan(night):
 
 def wish(night):
     night.push(SOUND)
-    night.comment_and_settle("anna", night.plan, f"/ecos repair {WISH}")
+    night.comment_and_settle("anna", night.plan, f"/ecos repair {PLAN_FEEDBACK}")
 
 
 def wish_without_rights_everywhere(night):
     push_unrelated_works(night)
     night.act(acts.SetRole("anna", RepoName("gerivdb", WEB), "tom", Permission.READ))
-    night.comment_and_settle("tom", night.plan, f"/ecos repair {WISH}")
+    night.comment_and_settle("tom", night.plan, f"/ecos repair {PLAN_FEEDBACK}")
     night.push(SOUND)
 
 
@@ -305,8 +305,10 @@ def take_work_out(night):
 
 
 def propose_issue(job):
-    issue = ProposedIssue("N1", API, "Convert old weights", "Convert them.\n\n- A test shows it.", (), (), WISH, ())
-    return (), Finished((), DraftAuthorKind.CREW, proposal=Proposal((issue,), ()))
+    issue = ProposedIssue(
+        "N1", API, "Convert old weights", "Convert them.\n\n- A test shows it.", (), (), PLAN_FEEDBACK, ()
+    )
+    return (), Finished((), DraftAuthorKind.CREW, proposal=SplitDraft((issue,), ()))
 
 
 def never_answer(job):
@@ -314,9 +316,9 @@ def never_answer(job):
 
 
 _SETTINGS = {
-    FindingKind.WISH_WITH_PLANNER: SimulationSettings(crew=never_answer, may_have_model=True),
-    FindingKind.WISH_PROPOSED: SimulationSettings(crew=propose_issue, may_have_model=True),
-    FindingKind.OUTSIDE_USERS: SimulationSettings(limits=ReplicaLimits(finds_plan_files=True)),
+    FindingKind.PLAN_FEEDBACK_WITH_PLANNER: SimulationSettings(crew=never_answer, may_have_model=True),
+    FindingKind.PLAN_FEEDBACK_PROPOSED: SimulationSettings(crew=propose_issue, may_have_model=True),
+    FindingKind.OUTSIDE_DEPENDENTS: SimulationSettings(limits=ReplicaLimits(finds_plan_files=True)),
 }
 _UNSETTLED = CriterionAnswer("Rounds to cents", CriterionStatus.CANNOT_TELL, reason="No test has half_cents.")
 CASES = {
@@ -331,7 +333,7 @@ CASES = {
     FindingKind.UNCHECKED_FILES: push(check_files(unchecked=("all_prices.json",), unchecked_count=1)),
     FindingKind.DOCUMENTS_HOLD: push(CommitProof(files=FileCheck(1, changes_only_documents=True)), tests=()),
     FindingKind.IDLE_COMMANDS: push(compare_with_base(idle_commands=("ruff check",), failed_commands=("ruff check",))),
-    FindingKind.BROKE_OFF: push(replace(SOUND, broke_off=True)),
+    FindingKind.EXITED_WITH_ERROR: push(replace(SOUND, broke_off=True)),
     FindingKind.UNPUBLISHED_WORK: push(leave_unpublished(UnpublishedReason.STASHED)),
     FindingKind.LOCAL_CHANGES_LOST: push(replace(SOUND, overwritten_paths=("hooks/pre_commit",))),
     FindingKind.UNCOVERED_FOLDERS: push(replace(SOUND, uncovered_folders=("web_shop",))),
@@ -347,8 +349,8 @@ CASES = {
     FindingKind.REVIEWER_CANNOT_TELL: push(review_with(criteria=(_UNSETTLED,))),
     FindingKind.TESTS_HOLD: push(SOUND),
     FindingKind.OLD_FAILURES: push(compare_with_base(old_failures=("test_vat",), old_failure_count=1)),
-    FindingKind.MENDED: push(compare_with_base(mended=("test_vat",), mended_count=1)),
-    FindingKind.UNSTEADY: push(compare_with_base(unsteady=("test_clock",))),
+    FindingKind.FIXED: push(compare_with_base(mended=("test_vat",), mended_count=1)),
+    FindingKind.FLAKY: push(compare_with_base(unsteady=("test_clock",))),
     FindingKind.ADDS_NO_TEST: push(check_with(adds_no_test=True)),
     FindingKind.REVIEWER_AGREES: push(review_with()),
     FindingKind.NO_REVIEWER: push(SOUND),
@@ -364,16 +366,16 @@ CASES = {
     FindingKind.BUILDS_ON_REVERT: revert_earlier_work,
     FindingKind.NEW_SOURCE: try_pins_with_new_source,
     FindingKind.COPY_OUTDATED: change_source_of_copy,
-    FindingKind.OUTSIDE_USERS: change_library_with_user,
+    FindingKind.OUTSIDE_DEPENDENTS: change_library_with_user,
     FindingKind.QUESTION: ask_during_repair,
     FindingKind.NO_CHANGE: find_part_done,
     FindingKind.UNANSWERED: comment_on_work,
     FindingKind.UNREAD_COMMENTS: refuse_review_comments,
     FindingKind.ANSWERED_UNCHANGED: answer_without_change,
     FindingKind.PLAN_REVIEWER_OBJECTS: object_to_plan,
-    FindingKind.WISH_WITH_PLANNER: wish,
-    FindingKind.WISH_PROPOSED: wish,
-    FindingKind.WISH_UNANSWERED: wish_without_rights_everywhere,
+    FindingKind.PLAN_FEEDBACK_WITH_PLANNER: wish,
+    FindingKind.PLAN_FEEDBACK_PROPOSED: wish,
+    FindingKind.PLAN_FEEDBACK_UNANSWERED: wish_without_rights_everywhere,
     FindingKind.WORK_REMOVED: take_work_out,
     FindingKind.MISSING: add_later_part,
     FindingKind.MANUAL_STEP: add_manual_step,

@@ -53,7 +53,7 @@ class Surface(Enum):
     MERGE_REPLY = "the reply to /ecos merge"
 
 
-WORDED_BY_EVIDENCE = {FindingKind.OUTSIDE_USERS}
+WORDED_BY_EVIDENCE = {FindingKind.OUTSIDE_DEPENDENTS}
 """What is said of a library's users depends on their tests, so its sentences are with those."""
 
 

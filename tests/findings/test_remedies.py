@@ -40,7 +40,7 @@ REMEDIES = {
     FindingKind.REPAIR_DUE: cases.pass_build,
     FindingKind.SEEMS_DROPPED: lambda night: night.act_and_settle(acts.ReopenIssue, "anna", night.issues[-1]),
     FindingKind.MANUAL_STEP: lambda night: night.act_and_settle(acts.CloseIssue, "anna", night.issues[-1]),
-    FindingKind.WISH_PROPOSED: lambda night: tell(night, "/ecos reject"),
+    FindingKind.PLAN_FEEDBACK_PROPOSED: lambda night: tell(night, "/ecos reject"),
 }
 
 

@@ -7,7 +7,7 @@ import pytest
 from bot.basics.vocabulary import RepoName, Visibility
 from bot.findings.kinds import FindingKind
 from bot.lab.sandbox import acts
-from bot.record.clients import REMARK_REASONS, ApiTokenGrant
+from bot.record.clients import FEEDBACK_REASONS, ApiTokenGrant
 from bot.record.proof import ModelReview, ReviewObjection
 from bot.runner.prompts.task import AttemptSituation, render_prompt
 from bot.runner_api import runs
@@ -39,7 +39,7 @@ def read_context(harness, job, item=None):
 
 def read_prompt(harness, job):
     situation = AttemptSituation(
-        job.item, "main", is_repair=True, has_remarks=not REMARK_REASONS.isdisjoint(job.needs_repair)
+        job.item, "main", is_repair=True, has_remarks=not FEEDBACK_REASONS.isdisjoint(job.needs_repair)
     )
     return render_prompt(situation, read_context(harness, job))
 

@@ -53,7 +53,7 @@ SECTIONS_OF_PAGE = {
 """The review's page lists these under a title of their own, in place of the sentence."""
 AWAITED_BY_MERGE = {FindingKind.RERUN_LATER, FindingKind.RERUN_DUE}
 """Nobody merges despite these, so they need no second comment."""
-STOPPING_MERGE = {FindingKind.REPAIR_RUNS, FindingKind.CHANGES_REQUESTED, FindingKind.WISH_WITH_PLANNER}
+STOPPING_MERGE = {FindingKind.REPAIR_RUNS, FindingKind.CHANGES_REQUESTED, FindingKind.PLAN_FEEDBACK_WITH_PLANNER}
 """A pending repair stops the merge, whatever its requester has read."""
 
 MARKUP = re.compile(r"\\[^\w\s]|\\_|<!--|\]\(|&#?\w+;|\*\*")

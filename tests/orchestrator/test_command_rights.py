@@ -6,8 +6,8 @@ from bot.basics.record import replace
 from bot.basics.vocabulary import HOUR, CheckLevel, ItemKind, ItemState, Permission, Relation
 from bot.features.agents.claims.hold_facts import AnswerSubmitted
 from bot.features.agents.claims.holds.answers import track_answers
-from bot.features.agents.proposals.facts import SPLITS, Split
 from bot.features.agents.runs.drops.facts import DropEffects
+from bot.features.agents.split_drafts.facts import SPLITS, Split
 from bot.features.plans.drafts.inbounds import DraftJudged
 from bot.features.plans.drafts.rule import _decide_reaction
 from bot.features.plans.drafts.table import OPEN_DRAFTS, Draft
@@ -22,7 +22,7 @@ from bot.record.inbound import CommentWritten, DashboardCommandSubmitted
 from bot.record.link import Link, Provenance
 from bot.record.link_facts import LinkDeclinedByCommand
 from bot.record.message import MistakeKind, MistakeNoted
-from bot.record.observed import STAND_IN_USER_ID
+from bot.record.observed import PLACEHOLDER_USER_ID
 from bot.record.policy import Agent, Levels
 from bot.record.snapshots import Actor, CommentSnapshot, Source
 from bot.state.feature_tables.approvals import APPROVALS, EDITS, DescriptionEdit
@@ -139,7 +139,7 @@ def test_only_new_words_of_a_person_or_a_registered_agent_are_a_command(text, fi
 
 @pytest.mark.parametrize(("role", "is_answered"), [(Permission.READ, False), (Permission.TRIAGE, True)])
 def test_outsider_cannot_make_the_users_own_account_write(role, is_answered):
-    decision = decide_comment("/ecos status", {API: role}, app=replace(APP, user=STAND_IN_USER_ID))
+    decision = decide_comment("/ecos status", {API: role}, app=replace(APP, user=PLACEHOLDER_USER_ID))
     assert bool(decision.actions) is is_answered
 
 

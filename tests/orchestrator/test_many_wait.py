@@ -60,7 +60,7 @@ class Replica:
         self.dearest = 0
         self._answer = answer
         self._now = START
-        self._order = count()
+        self._recurring_change = count()
         self._due: list[tuple[Instant, int, Callable[[], None]]] = []
         self._events = virtual_loop(self)
         with self._events.running():
@@ -96,7 +96,7 @@ class Replica:
 
     def after(self, seconds: float, call: Callable[[], None]) -> None:
         at = Instant(self._now + round(seconds * 1_000))
-        heappush(self._due, (at, next(self._order), call))
+        heappush(self._due, (at, next(self._recurring_change), call))
 
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
         (proposal,) = batch

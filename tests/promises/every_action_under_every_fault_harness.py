@@ -11,9 +11,9 @@ from bot.features.agents.claims.discoveries.filing import FileIssue
 from bot.features.agents.claims.holds.confirmation import CloseNeedlessPull, CloseUnchanged
 from bot.features.agents.claims.holds.ending import EndQuestion
 from bot.features.agents.claims.writes import CLAIM_LABEL_ASPECT, Assign, Close
-from bot.features.agents.orders.opening import OpenRound
 from bot.features.agents.plan_files.rules import FilePlan
-from bot.features.agents.repairs.remark_comments import PostRemark
+from bot.features.agents.recurring_changes.opening import OpenOccurrence
+from bot.features.agents.repairs.feedback_comments import PostFeedback
 from bot.features.agents.reverts.opening import OpenRevert
 from bot.features.agents.runs.comment.feature import RUN_COMMENT
 from bot.features.agents.runs.drops.closing import CloseDropped
@@ -21,10 +21,10 @@ from bot.features.agents.runs.removals.reopening import ReopenUnfinished
 from bot.features.agents.split.empty_plan import CloseEmptyPlan
 from bot.features.agents.split.plan_title import RenamePlan, TitleChange
 from bot.features.agents.split.writes import ClosePart, FilePart, IssueAsFiled
+from bot.features.plans.drafts.comment_closing import CloseDraftComment
+from bot.features.plans.drafts.comment_editing import DraftCommentEditWriteInput, EditDraftComment
+from bot.features.plans.drafts.comment_notes import DraftCommentNote, WriteDraftCommentNote
 from bot.features.plans.drafts.details import LINK_THEORY_ASPECT, SECTION_ASPECTS, CommentTimes
-from bot.features.plans.drafts.proposal_closing import CloseProposal
-from bot.features.plans.drafts.proposal_editing import EditProposal, ProposalEditWriteInput
-from bot.features.plans.drafts.proposal_notes import ProposalNote, WriteProposalNote
 from bot.features.plans.drafts.section import SectionWriteInput
 from bot.features.plans.native.facts import MirrorLink
 from bot.features.plans.plan_lines.facts import EditLines
@@ -181,22 +181,22 @@ def brought_along(stage: ActionHarness) -> WriteTask:
 
 def a_closed_proposal(stage: ActionHarness) -> WriteTask:
     stage.do(replace(a_reply(stage), text=f"{TEXT}\n\n<sub>`/ecos approve 1f0c7a2e`</sub>"))
-    action = CloseProposal(stage.item, DraftId("1f0c7a2e"), DraftPurpose.SUMMARY, approved=True)
+    action = CloseDraftComment(stage.item, DraftId("1f0c7a2e"), DraftPurpose.SUMMARY, approved=True)
     return stage.task(action, text="Approved.")
 
 
 def an_edited_proposal(stage: ActionHarness) -> WriteTask:
     posted = stage.do(replace(a_reply(stage), text=set_section("", "draft", OLDER)))
     by = Provenance(stage.me, "anna", Permission.WRITE)
-    action = EditProposal(stage.item, DraftId("1f0c7a2e"), by, TextId("old"), TextId("new"))
-    return stage.task(action, comment=posted.result.comment, write_input=ProposalEditWriteInput(OLDER, TEXT))
+    action = EditDraftComment(stage.item, DraftId("1f0c7a2e"), by, TextId("old"), TextId("new"))
+    return stage.task(action, comment=posted.result.comment, write_input=DraftCommentEditWriteInput(OLDER, TEXT))
 
 
 def a_noted_proposal(stage: ActionHarness) -> WriteTask:
     comment = stage.do(replace(a_reply(stage), text=set_section("", "draft", OLDER))).result.comment
     posted_at = stage.world.store.comments[comment].updated_at // 1_000 * 1_000
-    note = ProposalNote(DraftId("1f0c7a2e"), TextId("note"), (), CommentTimes(posted_at, posted_at, edited=False))
-    return stage.task(WriteProposalNote(stage.item, note), comment=comment, text=TEXT, over=OLDER)
+    note = DraftCommentNote(DraftId("1f0c7a2e"), TextId("note"), (), CommentTimes(posted_at, posted_at, edited=False))
+    return stage.task(WriteDraftCommentNote(stage.item, note), comment=comment, text=TEXT, over=OLDER)
 
 
 def an_ended_question(stage: ActionHarness) -> WriteTask:
@@ -266,7 +266,7 @@ def a_master_issue_of_a_file(stage: ActionHarness) -> WriteTask:
 
 
 def a_master_issue_of_a_round(stage: ActionHarness) -> WriteTask:
-    return stage.task(OpenRound(stage.item, DraftId("1f0c7a2e")), write_input=NewIssue("New"), text=TEXT)
+    return stage.task(OpenOccurrence(stage.item, DraftId("1f0c7a2e")), write_input=NewIssue("New"), text=TEXT)
 
 
 def a_master_issue_of_a_revert(stage: ActionHarness) -> WriteTask:
@@ -410,10 +410,10 @@ def a_line_remark(stage: ActionHarness) -> WriteTask:
     opened = pull(stage)
     assert opened.branch is not None
     line = CommentedLine(opened.branch.head, ".github/ecos.yml", PatchLine("+", 1, "checks: maybe"))
-    return stage.task(PostRemark(opened.at, "anna", Span(TextId("t"), 0, 1)), text=TEXT, write_input=line)
+    return stage.task(PostFeedback(opened.at, "anna", Span(TextId("t"), 0, 1)), text=TEXT, write_input=line)
 
 
-def list_remarks(stage: ActionHarness) -> list[str]:
+def list_feedback(stage: ActionHarness) -> list[str]:
     comments = stage.world.store.comments.values()
     return [strip_marker(comment.body) for comment in comments if comment.author == stage.me]
 
@@ -452,7 +452,7 @@ LINKS, BLOCKED = (RefreshItemAspect, ROLL_UP_ASPECT), (RefreshItemAspect, BLOCKE
 MIRROR, SECTION, RESTORE = ((MirrorLink, None), (RefreshItemAspect, LINK_THEORY_ASPECT), (Restore, None))
 CASES = {
     "a reply": Case((Reply, None), "POST", a_reply, ActionHarness.comments, [TEXT]),
-    "a remark on a line": Case((PostRemark, None), "POST", a_line_remark, list_remarks, [TEXT]),
+    "a remark on a line": Case((PostFeedback, None), "POST", a_line_remark, list_feedback, [TEXT]),
     "a reaction": Case((React, None), "POST", a_reaction, ActionHarness.reactions, ["eyes"]),
     "a reaction to a comment": Case(
         (React, None), "POST", a_reaction_to_a_comment, reactions_to_the_comment, ["rocket"]
@@ -463,13 +463,17 @@ CASES = {
     "a merged branch": Case((DeleteMergedBranch, None), "POST", a_merged_branch, list_runner_branches, []),
     "a folded reply": Case((MinimizeComment, None), "POST", an_outdated_reply, shown_and_folded, [(TEXT, True)]),
     "a closed proposal": Case(
-        (CloseProposal, None), "PATCH", a_closed_proposal, ActionHarness.comments, [f"{TEXT}\n\n<sub>Approved.</sub>"]
+        (CloseDraftComment, None),
+        "PATCH",
+        a_closed_proposal,
+        ActionHarness.comments,
+        [f"{TEXT}\n\n<sub>Approved.</sub>"],
     ),
     "an edited proposal": Case(
-        (EditProposal, None), "PATCH", an_edited_proposal, ActionHarness.comments, [set_section("", "draft", TEXT)]
+        (EditDraftComment, None), "PATCH", an_edited_proposal, ActionHarness.comments, [set_section("", "draft", TEXT)]
     ),
     "a noted proposal": Case(
-        (WriteProposalNote, None),
+        (WriteDraftCommentNote, None),
         "PATCH",
         a_noted_proposal,
         ActionHarness.comments,
@@ -587,7 +591,9 @@ CASES = {
     "a discovered issue": Case((FileIssue, None), "POST", a_discovery, new_issues, 1, anew=True),
     "an issue of a split": Case((FilePart, None), "POST", a_part, new_issues, 1, anew=True),
     "the master issue of a file": Case((FilePlan, None), "POST", a_master_issue_of_a_file, new_issues, 1, anew=True),
-    "the master issue of a round": Case((OpenRound, None), "POST", a_master_issue_of_a_round, new_issues, 1, anew=True),
+    "the master issue of a round": Case(
+        (OpenOccurrence, None), "POST", a_master_issue_of_a_round, new_issues, 1, anew=True
+    ),
     "the master issue of a revert": Case(
         (OpenRevert, None), "POST", a_master_issue_of_a_revert, new_issues, 1, anew=True
     ),

@@ -10,7 +10,7 @@ import pytest
 from bot.basics.vocabulary import Instant, IssueId, RepoId
 from bot.config.folder import get_agent_output_path
 from bot.dashboard.review import progress
-from bot.dashboard.review.remarks import unsent
+from bot.dashboard.review.feedback import unsent
 from bot.dashboard.review.store import NoteStore
 from bot.features.agents.runs.service.reports import ReportStore
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR

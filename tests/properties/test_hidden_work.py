@@ -7,7 +7,7 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from bot.crews.prompt_data import render_data_block
-from bot.features.plans.drafts.proposal_check import extract_draft_text
+from bot.features.plans.drafts.comment_check import extract_draft_text
 from tests.features.plans.drafts.unlinked_work_harness import (
     ISSUE,
     PLAN,

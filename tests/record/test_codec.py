@@ -18,7 +18,7 @@ from msgspec.structs import fields
 
 from bot.basics.errors import BrokenInvariant
 from bot.basics.vocabulary import CommentId, Index, Instant, IssueId, ReplicaId, RepoId, Term, TextId
-from bot.features.plans.drafts.details import DraftEditedByPerson, ProposalSeen, SectionEnd, SectionEnded
+from bot.features.plans.drafts.details import DraftCommentSeen, DraftEditedByPerson, SectionEnd, SectionEnded
 from bot.features.plans.native.facts import MirrorEnded
 from bot.features.plans.rollup.comment_pin import CommentPinEnd, CommentPinEnded
 from bot.record import codec, upcasters
@@ -117,7 +117,9 @@ def test_feature_specific_fields_of_old_entries_decode_as_details() -> None:
         RelationPresenceSeen(True),
         DraftEditedByPerson(TextId("words")),
         MissingAppPermissions(("words",), ("words",)),
-        replace(build_filled_value(ProposalSeen), listed_items=(), trimmed=None, engine=None, gaps=None, answers=()),
+        replace(
+            build_filled_value(DraftCommentSeen), listed_items=(), trimmed=None, engine=None, gaps=None, answers=()
+        ),
     )
 
 

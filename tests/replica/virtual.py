@@ -129,7 +129,7 @@ class VirtualReplica:
         self.crashes = 0
         self.dice = count()
         """A counter that makes salts and random decisions differ from each other, yet stay reproducible."""
-        self._order = count()
+        self._recurring_change = count()
         self._heap: list[tuple[Instant, int, Callable[[], None]]] = []
         self._undelivered_webhooks: list[Webhook] = []
         self.calls = 0
@@ -244,7 +244,7 @@ class VirtualReplica:
 
     def call_later(self, delay_ms: int, callback: Callable[[], None]) -> None:
         """Schedule ``callback`` to run after ``delay_ms`` milliseconds of virtual time."""
-        heappush(self._heap, (Instant(self.now + delay_ms), next(self._order), callback))
+        heappush(self._heap, (Instant(self.now + delay_ms), next(self._recurring_change), callback))
 
     def _start_replica_process(self) -> None:
         """Start a new simulated process, and make it the leader."""

@@ -100,12 +100,12 @@ async def test_restarted_runner_finds_what_the_agent_its_probe_and_its_mend_have
     run_agent(claim, 7, 2)
     claim.probe_progress.alive = 1
     claim.probe_progress.dollars = 0.5
-    mend = claim.begin_mending(LaunchSpec(harness.parts.profile, "acme/api", *[Path()] * 4, {}))
+    mend = claim.begin_fix(LaunchSpec(harness.parts.profile, "acme/api", *[Path()] * 4, {}))
     claim.progress.most_dollars = mend.dollars
     run_agent(claim, 3, of_mend)
     claim.begin_stage(claim.stage, claim.activity)
     killed_while_mending = harness.claim()
-    claim.end_mending()
+    claim.end_fix()
 
     resumed = harness.claim()
 
@@ -119,11 +119,11 @@ async def test_mend_without_a_cost_is_estimated_from_the_first_run_up_to_its_all
 ):
     claim = harness.claim(dollars_left=4)
     run_agent(claim, 10, first)
-    mend = claim.begin_mending(LaunchSpec(harness.parts.profile, "acme/api", *[Path()] * 4, {}))
+    mend = claim.begin_fix(LaunchSpec(harness.parts.profile, "acme/api", *[Path()] * 4, {}))
     claim.progress.most_dollars = mend.dollars
     run_agent(claim, mend_seconds, None)
 
-    claim.end_mending()
+    claim.end_fix()
 
     assert claim.dollars_spent == dollars
     assert f"assumes ${dollars - first:.2f}" in harness.events[-1].detail
@@ -135,7 +135,7 @@ async def test_heartbeat_has_an_estimate_until_the_mend_reports_its_cost(harness
     harness.answers.append(BeatResult())
     claim = harness.claim(dollars_left=4)
     run_agent(claim, 10, 1)
-    mend = claim.begin_mending(LaunchSpec(harness.parts.profile, "acme/api", *[Path()] * 4, {}))
+    mend = claim.begin_fix(LaunchSpec(harness.parts.profile, "acme/api", *[Path()] * 4, {}))
     claim.progress.most_dollars = mend.dollars
     run_agent(claim, 25, of_mend)
 

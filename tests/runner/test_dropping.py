@@ -17,8 +17,8 @@ from bot.record.clients import AgentAttemptEnding
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner_api.agent_tools import AgentRow
 from bot.runner_api.drops import DropIssue, FollowDrop
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS
+from bot.state.feature_tables.shared_runs import SHARED_RUN_MEMBERS
 from bot.system.tasks import cancel_and_wait
 from tests.end_to_end.process import ecos
 from tests.runner.git.origin import run_git_command
@@ -91,7 +91,7 @@ async def push_by_hand(lab, branch, files, message="By hand", *, onto=""):
 
 
 def get_branch(lab, issue):
-    return JOINT_RUN_MEMBERS.of(lab.stage.run.bot.state)[lab.issue(issue).at].branch
+    return SHARED_RUN_MEMBERS.of(lab.stage.run.bot.state)[lab.issue(issue).at].branch
 
 
 async def test_drop_adds_one_revert_mends_the_description_and_leaves_the_rest_to_merge(machine):
@@ -114,7 +114,7 @@ async def test_drop_adds_one_revert_mends_the_description_and_leaves_the_rest_to
     assert (await machine.parts.bot.call(DROP, DropIssue(table, confirm=True))).is_dropped
 
     await push_by_hand(lab, get_branch(lab, index), {"issue-1.txt": f"{table}\n"})
-    await lab.until(lambda: lab.issue(table).at in JOINT_RUN_MEMBERS.of(lab.stage.run.bot.state))
+    await lab.until(lambda: lab.issue(table).at in SHARED_RUN_MEMBERS.of(lab.stage.run.bot.state))
     assert await list_mergeable(machine) == []
     assert await drop(machine, table) == "fault"
 
@@ -188,7 +188,7 @@ async def test_work_without_its_trailer_is_not_called_out_while_the_branch_is_un
 
     assert (await machine.parts.bot.call(FOLLOW_DROP, FollowDrop(table))).stage == "fault"
     await push_by_hand(lab, branch, {"issue-1.txt": None}, "Take it out\n\nEcos-Dropped: 1")
-    await lab.until(lambda: lab.issue(table).at not in JOINT_RUN_MEMBERS.of(lab.stage.run.bot.state))
+    await lab.until(lambda: lab.issue(table).at not in SHARED_RUN_MEMBERS.of(lab.stage.run.bot.state))
     assert await list_mergeable(machine, "shop/api#4") == []
     assert await do_reverts(machine, table) == "out"
 

@@ -390,7 +390,7 @@ async def test_attempt_can_be_stopped_while_it_waits_for_the_lock_on_the_plan_br
 
 
 async def prepare_joint(origin, number):
-    work = await origin.runner().open_for_issue(IssueRef(REPO, number), "Add it", joint="ecos/plan-9")
+    work = await origin.runner().open_for_issue(IssueRef(REPO, number), "Add it", shared="ecos/plan-9")
     assert await work.prepare() == ()
     return work
 

@@ -9,7 +9,7 @@ from bot.basics.vocabulary import RepoName
 from bot.features.oversight.preflight.operations import CHECK
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
-from bot.record.looks import CopySource, CopyState, LookQuestion
+from bot.record.previews import CopySource, CopyState, PreviewQuestion
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.plan_checkout.targets import fetch_target
 from bot.runner_api.preflight.report import PreflightRequest, Problem
@@ -75,12 +75,12 @@ async def test_approval_names_the_bases_and_a_missing_one_starts_no_agent(machin
 
 
 async def test_searches_and_copies_read_the_base(machine):
-    search = LookQuestion(searches=("file:hook",))
+    search = PreviewQuestion(searches=("file:hook",))
     assert "no branch develop" in (await look(machine, search, "api")).sightings[0].fault
     await make_branch(machine.lab, {"hook": "1\n"})
 
     found = await look(machine, search, "api", "web")
-    copied = await look(machine, LookQuestion(copy=CopySource(find_repo(machine.lab, "api"), "hook")), "api", "web")
+    copied = await look(machine, PreviewQuestion(copy=CopySource(find_repo(machine.lab, "api"), "hook")), "api", "web")
 
     assert [row.found for row in found.sightings] == [search.searches, ()]
     assert [row.copy_state for row in copied.sightings] == [CopyState.EQUAL, CopyState.MISSING]
@@ -94,7 +94,7 @@ async def test_look_at_a_copy_reads_the_history_of_the_base(machine, tmp_path):
     commit_files(tmp_path / "api", {"hook": None})
     await lab.push_as_person("api", tmp_path / "api", "HEAD:develop")
 
-    copied = await look(machine, LookQuestion(copy=CopySource(find_repo(lab, "web"), "hook")), "api")
+    copied = await look(machine, PreviewQuestion(copy=CopySource(find_repo(lab, "web"), "hook")), "api")
 
     assert [(row.copy_state, row.removed.paths) for row in copied.sightings] == [(CopyState.CHANGED, ("hook",))]
 

@@ -26,7 +26,7 @@ class Totals(unittest.TestCase):
         self.assertEqual(total.total([1, 2]), {})
 """
 BROKEN = {"total.py": "def total(prices):\n    return 0\n"}
-MENDED = "def total(prices):\n    return sum(prices, 0)\n"
+FIXED = "def total(prices):\n    return sum(prices, 0)\n"
 
 
 class PythonKit(ShellKit):
@@ -81,7 +81,7 @@ async def test_push_that_breaks_a_test_fails_its_status_and_its_repair_merges_wi
         lab.comment(pull, "/ecos repair")
         await morning.skip_time_until(lambda: list_open_repair_requests(lab.issue(pull).at, lab.stage.run.bot.state))
         assert await morning.machine.run_once(
-            f"cat > /dev/null; printf '{MENDED}' > total.py", [*morning.kit.test], issue=pull
+            f"cat > /dev/null; printf '{FIXED}' > total.py", [*morning.kit.test], issue=pull
         ) == ["pull-request"]
         runs = morning.kit.count_test_runs()
         assert await await_result("success") == "The tests pass."
@@ -111,12 +111,12 @@ async def test_repair_that_undoes_the_whole_pull_request_asks_and_the_next_start
             )
             return endings, lab.comments(pull)[-1]
 
-        endings, comment = await repair("/ecos repair", f"printf '{MENDED.replace(', 0', '')}' > total.py")
+        endings, comment = await repair("/ecos repair", f"printf '{FIXED.replace(', 0', '')}' > total.py")
         assert (endings, morning.get_branch(pull).head) == (["asked"], head)
         assert "would undo all of this pull request" in comment
         assert "Mended." in comment
 
-        script = f"grep -q 'return 0' total.py && printf '{MENDED}' > total.py"
+        script = f"grep -q 'return 0' total.py && printf '{FIXED}' > total.py"
         endings, comment = await repair("/ecos repair Start the sum at 0.", script)
         assert endings == ["pull-request"]
         assert "Verdict: nothing found" in comment

@@ -5,7 +5,7 @@ import pytest
 import bot.github.own.seal
 from bot.basics.vocabulary import Instant, Language
 from bot.features.agents.plan_files.master_issue import TEXTS as PLAN_FILE_TEXTS
-from bot.features.agents.proposals.texts import TEXTS as SPLIT_TEXTS
+from bot.features.agents.split_drafts.texts import TEXTS as SPLIT_TEXTS
 from bot.github.own.seal import append_seal
 from bot.runner.prompts.task import AttemptSituation, render_prompt
 from bot.text.hidden_text import mark_block_quotes_as_untrusted, strip_hidden_text

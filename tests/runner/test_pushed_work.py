@@ -18,9 +18,9 @@ from bot.runner.git.intent import WorkIntent
 from bot.runner.github.pulls import PullRequestClient
 from bot.runner.parts import RunnerParts
 from bot.runner.publishing import pushed_work
-from bot.runner.publishing.joint_description import JoinedIssues
 from bot.runner.publishing.pushed_work import build_commit_message, build_report, open_or_update_pull
-from bot.runner_api.runs import AttemptSpec, JointBranchTarget
+from bot.runner.publishing.shared_description import JoinedIssues
+from bot.runner_api.runs import AttemptSpec, SharedBranchTarget
 from tests.runner.agents.jobs import build_agent_job
 from tests.runner.scripted.repository import returning
 
@@ -112,7 +112,7 @@ async def test_pull_request_of_a_plan_has_no_secret_of_its_title(tmp_path: Path,
     monkeypatch.setattr(pushed_work, "read_joined_issues", returning(JoinedIssues({})))
     scene = Scene(tmp_path)
 
-    await scene.deliver(structs.replace(JOB, joint=JointBranchTarget(branch="ecos/1", title=f"Replace {KEY}")))
+    await scene.deliver(structs.replace(JOB, joint=SharedBranchTarget(branch="ecos/1", title=f"Replace {KEY}")))
 
     assert "Replace" in scene.pulls[0]["title"]
     assert KEY[:8] not in str(scene.pulls)

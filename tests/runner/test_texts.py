@@ -12,8 +12,8 @@ from bot.record.proof import CommitProof, UnpublishedChange, UnpublishedReason
 from bot.runner.prompts.task import AttemptSituation, render_prompt
 from bot.runner.publishing.description import (
     Report,
-    render_joint_pull_footer,
     render_pull_description,
+    render_shared_pull_footer,
     render_update_comment,
 )
 from bot.runner.publishing.names import render_commit_subject, render_pull_title
@@ -188,7 +188,7 @@ def test_commit_subject_of_a_repair_names_the_reason_for_the_repair(
 def test_pull_request_of_a_script_speaks_of_no_agent_and_no_plan(language):
     task = job(language=language)
     text = render_pull_description(task, Report(profile="fix", summary="Done.", is_script=True))
-    shown = strip_hidden_text(f"{text}\n\n{render_joint_pull_footer(task, '')}")
+    shown = strip_hidden_text(f"{text}\n\n{render_shared_pull_footer(task, '')}")
     shown = shown.replace("--ask-agent", "")
     assert ("script `fix`" in shown, "agent" in shown, "plan" in shown) == (True, False, False)
 

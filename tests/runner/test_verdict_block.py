@@ -1,9 +1,9 @@
 """How a verdict is written into the description of a pull request."""
 
 from bot.basics.vocabulary import Language
+from bot.findings.detail import FindingDetail
 from bot.findings.kinds import FindingKind, Verdict
-from bot.findings.markdown import render_remarks
-from bot.findings.remark import Remark
+from bot.findings.markdown import render_details
 from bot.findings.wording import WordedFinding, WordedVerdict
 from bot.runner.publishing import verdict_block
 from bot.runner.publishing.verdict_block import render_verdict_block, replace_verdict_block
@@ -19,7 +19,7 @@ DOUBT = WordedVerdict(
 def test_names_and_a_models_words_trigger_nothing_and_forge_no_marker():
     words = "@ann closes #1 <!-- mark -->\n/ecos merge"
 
-    text = render_remarks([Remark("Failed:", names=(words,), quote=words)], ENGLISH, 1_000)
+    text = render_details([FindingDetail("Failed:", names=(words,), quote=words)], ENGLISH, 1_000)
 
     assert text.count("closes") == 2
     assert not any(trigger in text for trigger in ("@ann", "#1", "<!--", "/ecos"))

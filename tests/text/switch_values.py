@@ -9,17 +9,16 @@ from typing import get_args, get_type_hints
 
 from bot.basics.vocabulary import CheckLevel, ItemState, PinKind, PinStage, Relation
 from bot.crews.item_results import PlanItemStatus
-from bot.crews.proposal import LeftOutKind
+from bot.crews.split_draft import LeftOutKind
 from bot.dashboard.graphs.drawing import EdgeStyle
 from bot.dashboard.home.needs import NEED_GROUPS
 from bot.dashboard.home.rows import PlanRisk
 from bot.dashboard.review.diff_data import DiffScope, FoldReason, Omission
-from bot.dashboard.review.remarks.rows import RemarkRow
+from bot.dashboard.review.feedback.rows import FeedbackRow
 from bot.dashboard.runs.rows import RunState
 from bot.dashboard.runs.transcript import Completeness
 from bot.features.agents.claims.barriers import AgentBarrier
 from bot.features.agents.claims.messages import WorkRefusalReason
-from bot.features.agents.proposals.flaws import ProposalFlaw
 from bot.features.agents.repairs.persons_pulls import PushObstacle
 from bot.features.agents.reverts.facts import RevertRefusal, StayReason
 from bot.features.agents.runs.drops.facts import DropRefusal
@@ -28,12 +27,13 @@ from bot.features.agents.runs.steering import refusals
 from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.sessions.messages import SessionRefusalReason, SessionReplyKind
 from bot.features.agents.split.choice.selectors import LeftOutReason
+from bot.features.agents.split_drafts.flaws import DraftFlaw
 from bot.features.oversight.awareness.needs import NeedKind
 from bot.features.oversight.awareness.next_step.rule import REPAIRABLE_DOUBTS
 from bot.features.oversight.awareness.next_step.step import StepKind
 from bot.features.oversight.awareness.signal import AwarenessRuleId
 from bot.features.oversight.awareness.stage.position import PlanCondition
-from bot.features.oversight.preflight.in_proposal.texts import _GITHUB_PROBLEMS
+from bot.features.oversight.preflight.in_draft.texts import _GITHUB_PROBLEMS
 from bot.features.oversight.review.sections import SectionKind
 from bot.features.plans.drafts.details import MasterStatus
 from bot.features.plans.drafts.facts import DraftEndReason
@@ -41,42 +41,42 @@ from bot.features.plans.drafts.research.matcher import ReferenceStatus
 from bot.features.plans.drafts.table import AGENT_STAGES, DraftStage
 from bot.features.plans.drafts.writers.session_notes_writer import NOTE_KINDS_BY_PRIORITY
 from bot.features.plans.tracking.tracking import TrackingOutcome
-from bot.features.pulls.merging.outside.announcing import USER_TEST_KIND
+from bot.features.pulls.merging.outside.announcing import DEPENDENT_TEST_KIND
 from bot.features.pulls.merging.replies import MergeRefusalReason
 from bot.features.pulls.merging.request.arguments import MergeStepName, MergeStepState
 from bot.features.pulls.merging.request.prediction_data import OmissionReason
 from bot.features.pulls.merging.testing.testers import MERGE_TEST_KIND
+from bot.findings.detail import ModelStatement
 from bot.findings.finding import HeadTestOutlook
 from bot.findings.kinds import FindingKind, Verdict
 from bot.findings.of_commits import _KNOWN_OUTCOMES
-from bot.findings.remark import ModelStatement
 from bot.orchestrator.say.unresolved import UnresolvedCause
 from bot.record.clients import NOT_STARTED_ENDINGS, PROFILE_FAULTS, AgentAttemptEnding
 from bot.record.draft import BibliographyCheckOutcome, CrewFault, DraftAuthorKind, DraftPurpose, RepeatPeriod
 from bot.record.link import InferredLinkClue
-from bot.record.looks import CopyState
 from bot.record.message import MistakeKind
 from bot.record.observed import LateCommandSkipReason
 from bot.record.pins import PinFate
+from bot.record.previews import CopyState
 from bot.record.proof import CriterionStatus, EarlierTestsOutcome, FileFault, ReviewFailure, UnpublishedReason
 from bot.record.session import TASK_KINDS, NoteKind
 from bot.runner.copies import errors
 from bot.runner_api.activity import ActivityKind
-from bot.runner_api.looks import LookFailure
 from bot.runner_api.preflight.report import CommandOutcome, Problem
+from bot.runner_api.previews import PreviewFailure
 from bot.runner_api.runs import LimitName
-from bot.state.feature_tables import orders
+from bot.state.feature_tables import recurring_changes
 from bot.state.feature_tables.attempts import InterventionReason
 from bot.state.feature_tables.claims import ClaimStage
 from bot.state.feature_tables.consent import RequestKind
 from bot.state.feature_tables.job_waits import JobObstacle
 from bot.state.feature_tables.merge_tests import MergeTestOutcome
 from bot.state.feature_tables.merges import GitHubOnly, MergeStage, RebaseObstacle, UntestedReason
-from bot.state.feature_tables.orders import RoundOutcome
+from bot.state.feature_tables.plan_feedback import PlanFeedbackStage
 from bot.state.feature_tables.plan_reviews import PlanReviewStage
+from bot.state.feature_tables.recurring_changes import OccurrenceOutcome
 from bot.state.feature_tables.repairs import RepairReason
 from bot.state.feature_tables.suggestions import ModelVerdict
-from bot.state.feature_tables.wishes import WishStage
 from bot.state.native_relations import MIRROR_FAILURES, MIRRORED_RELATIONS
 from bot.state.relation_limits import MAX_RELATIONS_PER_ISSUE
 from bot.work.closing import IssueClosingOutcome
@@ -113,13 +113,15 @@ WALKS: dict[str, Iterable[str]] = {
     "features/agents/batches:order:period": RepeatPeriod,
     "features/agents/claims:barrier:barrier": AgentBarrier,
     "features/agents/claims:refused:reason": WorkRefusalReason,
-    "features/agents/orders:last_round:outcome": RoundOutcome,
-    "features/agents/orders:master_issue:period": RepeatPeriod,
-    "features/agents/orders:omitted:omission": without(orders.OmissionReason, orders.OmissionReason.FAILED),
-    "features/agents/orders:order:period": RepeatPeriod,
-    "features/agents/proposals:left_out_title:kind": without(LeftOutKind, LeftOutKind.OTHER, LeftOutKind.PERSON),
-    "features/agents/proposals:outdated_issue:what": ("done", "passage", "gone", "reworded"),
-    "features/agents/proposals:repositories_left_out:left_out_reason": LeftOutReason,
+    "features/agents/recurring_changes:last_round:outcome": OccurrenceOutcome,
+    "features/agents/recurring_changes:master_issue:period": RepeatPeriod,
+    "features/agents/recurring_changes:omitted:omission": without(
+        recurring_changes.OmissionReason, recurring_changes.OmissionReason.FAILED
+    ),
+    "features/agents/recurring_changes:order:period": RepeatPeriod,
+    "features/agents/split_drafts:left_out_title:kind": without(LeftOutKind, LeftOutKind.OTHER, LeftOutKind.PERSON),
+    "features/agents/split_drafts:outdated_issue:what": ("done", "passage", "gone", "reworded"),
+    "features/agents/split_drafts:repositories_left_out:left_out_reason": LeftOutReason,
     "features/agents/repairs:push_refused:obstacle": PushObstacle,
     "features/agents/runs:question:need": without(InterventionReason, InterventionReason.STOPPED),
     "features/agents/runs/comment:result:ending": ("", "overtaken", *AgentAttemptEnding),
@@ -138,14 +140,16 @@ WALKS: dict[str, Iterable[str]] = {
     "features/agents/sessions:refused:reason": SessionRefusalReason,
     "features/agents/sessions:row:kind": NoteKind,
     "features/agents/sessions:told:news": SessionReplyKind,
-    "features/agents/split/wishes:outcome:stage": without(WishStage, WishStage.WAITING, WishStage.FAILED),
+    "features/agents/split/plan_feedback:outcome:stage": without(
+        PlanFeedbackStage, PlanFeedbackStage.WAITING, PlanFeedbackStage.FAILED
+    ),
     "features/oversight/awareness/next_step:button:kind": StepKind,
     "features/oversight/awareness/next_step:flaw:doubt": ("", *REPAIRABLE_DOUBTS),
     "features/oversight/awareness/next_step:step:kind": StepKind,
     "features/oversight/awareness/stage:label:condition": PlanCondition,
     "features/oversight/awareness/stage:revert_label:state": RevertState,
-    "features/oversight/preflight/in_proposal:base_test:outcome": _BASE_TESTS,
-    "features/oversight/preflight/in_proposal:finding:problem": without(Problem, Problem.NO_BASE, *_GITHUB_PROBLEMS),
+    "features/oversight/preflight/in_draft:base_test:outcome": _BASE_TESTS,
+    "features/oversight/preflight/in_draft:finding:problem": without(Problem, Problem.NO_BASE, *_GITHUB_PROBLEMS),
     "features/oversight/review:plan_wait:state": ("", *_DEPENDENCY_STATES),
     "features/oversight/review:section_title:kind": SectionKind,
     "features/plans/drafts:activity:stage": without(DraftStage, DraftStage.STARTING, *AGENT_STAGES),
@@ -272,7 +276,7 @@ WALKS: dict[str, Iterable[str]] = {
     "review/diff_page.html::diff.scope": get_args(DiffScope),
     "review/issue.html:criteria:row.status": CriterionStatus,
     "review/pull.html:facts:wait.state": ("unknown", *_DEPENDENCY_STATES),
-    "review/remarks.html:entry:row.kind": list_literals(RemarkRow, "kind"),
+    "review/remarks.html:entry:row.kind": list_literals(FeedbackRow, "kind"),
     "review/story.html:cause:request.reason": RepairReason,
     "review/verdict.html:statement_label:statement": ModelStatement,
     "signals.html:label:rule": (*AwarenessRuleId, *without(NeedKind, *NEED_GROUPS)),
@@ -281,11 +285,11 @@ WALKS: dict[str, Iterable[str]] = {
 """The switches that have words for each of these values, and fail for any other."""
 
 OPEN_WALKS: dict[str, Iterable[str]] = {
-    "features/agents/proposals:problem:what": without(ProposalFlaw, ProposalFlaw.UNCOVERED),
+    "features/agents/split_drafts:problem:what": without(DraftFlaw, DraftFlaw.UNCOVERED),
     "features/oversight/awareness:runner:ending": NOT_STARTED_ENDINGS,
-    "features/plans/drafts:choice_refused:problem": (*LookFailure, "no-match"),
-    "features/plans/drafts:flaw_name:flaw": ProposalFlaw,
-    "features/pulls/merging/testing:job_wait:kind": ("revert", "pin", MERGE_TEST_KIND, USER_TEST_KIND),
+    "features/plans/drafts:choice_refused:problem": (*PreviewFailure, "no-match"),
+    "features/plans/drafts:flaw_name:flaw": DraftFlaw,
+    "features/pulls/merging/testing:job_wait:kind": ("revert", "pin", MERGE_TEST_KIND, DEPENDENT_TEST_KIND),
     "features/upkeep/undo:late:what": (
         "adopt",
         "split",
@@ -308,7 +312,7 @@ TRUE_FOR_ALL: dict[str, str] = {
     "activities.html:purpose:kind": "any other job, and an attempt, is running",
     "cli/notify:announcement:event": "any other event is a cause for which work waits for a person",
     "features/agents/claims:refused:stage": "two stages add a hint",
-    "features/agents/proposals:left_out_entry:kind": "whatever is no question is a reason",
+    "features/agents/split_drafts:left_out_entry:kind": "whatever is no question is a reason",
     "features/agents/runs:script_outcome:outcome": "the script gave no pull request, however it ended",
     "features/agents/runs/turns:with_mover:mover": "it is the reader's turn, or it is not",
     "features/agents/sessions:nearly_full:what": "it prints the value, which is the same word in French",

@@ -3,7 +3,7 @@
 import pytest
 
 from bot.basics.vocabulary import Language
-from bot.features.agents.proposals.texts import TEXTS
+from bot.features.agents.split_drafts.texts import TEXTS
 from bot.text.criteria import is_shared_criterion, list_criteria
 from bot.text.escape import format_code_block
 

@@ -10,10 +10,10 @@ from bot.basics.vocabulary import Language
 from bot.cli.up.model import find_model_fault
 from bot.config.variables import DEMO_CONFIG_VARIABLE
 from bot.crews.settings import ModelSettings
-from bot.dashboard.starting.plan_files import SPLIT_REFUSAL_TEXTS, adapt_refusal_to_practice
+from bot.dashboard.starting.plan_files import SPLIT_REFUSAL_TEXTS, adapt_refusal_to_sandbox
 from bot.features.agents.plan_files.refusal import FileRefusalReason
 from bot.features.agents.runs.head_tests.check import TEXTS as CHECK_TEXTS
-from bot.features.oversight.preflight.in_proposal.texts import TEXTS as PREFLIGHT_TEXTS
+from bot.features.oversight.preflight.in_draft.texts import TEXTS as PREFLIGHT_TEXTS
 from bot.features.plans.drafts.texts import TEXTS as DRAFT_TEXTS
 from bot.findings.wording import TEXTS as FINDING_TEXTS
 
@@ -40,10 +40,10 @@ def test_text_names_the_real_installation_only_outside_a_practice(texts, macro, 
 @pytest.mark.parametrize("is_practice", [False, True])
 def test_refusal_of_the_dashboard_names_the_real_installation_only_outside_a_practice(is_practice):
     viewer = SimpleNamespace(audience=SimpleNamespace(state=SimpleNamespace(is_practice=is_practice)))
-    texts = (adapt_refusal_to_practice(text, reason, viewer) for reason, text in SPLIT_REFUSAL_TEXTS.items())
+    texts = (adapt_refusal_to_sandbox(text, reason, viewer) for reason, text in SPLIT_REFUSAL_TEXTS.items())
 
     assert any(map(REACHES_REAL_ECOS.search, texts)) != is_practice
-    assert bool(adapt_refusal_to_practice("", FileRefusalReason.NOT_SEARCHED, viewer)) == is_practice
+    assert bool(adapt_refusal_to_sandbox("", FileRefusalReason.NOT_SEARCHED, viewer)) == is_practice
 
 
 @pytest.mark.anyio

@@ -12,7 +12,15 @@ import pytest
 from bot.toolchains.project_command import Command
 from bot.toolchains.source_files import SET_UP, select_source_files
 from bot.toolchains.table import find_pins, get_toolchain, is_manifest
-from bot.toolchains.toolchain import Library, LinkRequest, MoveRequest, MoveTarget, ProjectFiles, StandIn, locate_build
+from bot.toolchains.toolchain import (
+    Library,
+    LinkRequest,
+    MoveRequest,
+    MoveTarget,
+    ProjectFiles,
+    UnmergedLibrary,
+    locate_build,
+)
 from tests.toolchains.kits.kit import write_files
 from tests.toolchains.kits.python import UNITTEST, PythonKit
 from tests.toolchains.kits.python_backend import write_wheel
@@ -110,7 +118,9 @@ class Projects:
         stand_ins = []
         for name in siblings:
             library = build_library(name, read_texts(self.folder / name))
-            stand_ins += (StandIn(pin, library, self.folder / name, COMMIT) for pin in find_pins(files, library))
+            stand_ins += (
+                UnmergedLibrary(pin, library, self.folder / name, COMMIT) for pin in find_pins(files, library)
+            )
         toolchain = get_toolchain(stand_ins[0].pin.toolchain)
         link = toolchain.prepare_link(LinkRequest(self.app, files, setup, stand_ins, is_like_pins))
         write_files(self.app, link.files)

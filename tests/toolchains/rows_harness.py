@@ -10,7 +10,7 @@ from bot.toolchains.lock_files import may_have_tried_versions
 from bot.toolchains.package_changes import list_package_changes
 from bot.toolchains.project_command import list_root_commands, place_in_root
 from bot.toolchains.table import add_link_to_setup, find_pins, get_toolchain, is_manifest
-from bot.toolchains.toolchain import Library, LinkRequest, MoveRequest, MoveTarget, Pin, ProjectFiles, StandIn
+from bot.toolchains.toolchain import Library, LinkRequest, MoveRequest, MoveTarget, Pin, ProjectFiles, UnmergedLibrary
 from tests.toolchains.kits.kit import Kit, write_files
 from tests.toolchains.python_harness import build_library, read_texts
 
@@ -120,7 +120,9 @@ class Workbench:
         for name in names:
             sibling = self.copy_sibling(name, tree)
             commit = self.kit.run(self.locate(name), "git", "rev-parse", "HEAD").strip()
-            stand_ins += (StandIn(pin, self.read_library(name), sibling, commit) for pin in self.find_pins(name))
+            stand_ins += (
+                UnmergedLibrary(pin, self.read_library(name), sibling, commit) for pin in self.find_pins(name)
+            )
         row = get_toolchain(stand_ins[0].pin.toolchain)
         link = row.prepare_link(LinkRequest(tree, self.read_files(tree), self.kit.setup, stand_ins, is_like_pins))
         write_files(tree, link.files)

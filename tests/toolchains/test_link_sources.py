@@ -14,7 +14,7 @@ from bot.toolchains.python.link_sources import choose_sources, list_index_option
 from bot.toolchains.source_files import format_set_up
 from bot.toolchains.sources import NAMESAKE_WARNING, Source, may_lose_any
 from bot.toolchains.table import add_link_to_setup, find_pins, get_toolchain
-from bot.toolchains.toolchain import Link, LinkRequest, Pin, StandIn
+from bot.toolchains.toolchain import Link, LinkRequest, Pin, UnmergedLibrary
 from tests.toolchains.kits import cargo
 from tests.toolchains.kits.go import MODULE, format_module
 from tests.toolchains.kits.npm import format_manifest
@@ -35,7 +35,7 @@ PROJECT = '[project]\nname = "lib"\ndependencies = ["base"]\n'
 
 def build_stand_in(texts, folder="", setup="", kind=PinKind.RELEASE):
     library = build_library("lib", texts, folder, setup)
-    return StandIn(Pin("", "lib", kind, folder=folder), library, PurePath("lib"), COMMIT)
+    return UnmergedLibrary(Pin("", "lib", kind, folder=folder), library, PurePath("lib"), COMMIT)
 
 
 def describe(sources):
@@ -334,7 +334,7 @@ def is_refused(app, library, setup=""):
     files = build_files(app)
     library = build_library("lib", library, setup=setup)
     pin = find_pins(files, library)[0]
-    request = LinkRequest(PurePath("app"), files, (), [StandIn(pin, library, PurePath("lib"), COMMIT)])
+    request = LinkRequest(PurePath("app"), files, (), [UnmergedLibrary(pin, library, PurePath("lib"), COMMIT)])
     link = get_toolchain(pin.toolchain).prepare_link(request)
     assert link.may_lose_sources == bool(link.commands)
     return any(NAMESAKE_WARNING in command[-1] for command in link.commands)

@@ -13,7 +13,7 @@ from bot.toolchains.python.pip import Pip
 from bot.toolchains.python.uv import Uv
 from bot.toolchains.python.version_ranges import raise_lower_bound
 from bot.toolchains.table import find_pins
-from bot.toolchains.toolchain import Library, LinkRequest, MoveRequest, MoveTarget, Pin, StandIn
+from bot.toolchains.toolchain import Library, LinkRequest, MoveRequest, MoveTarget, Pin, UnmergedLibrary
 from tests.toolchains.python_harness import build_files
 
 OLD = "a" * 40
@@ -203,7 +203,7 @@ def test_folder_fork_or_other_project_is_no_pin(texts):
 )
 def test_link_runs_with_the_python_of_the_setup(install, python, needs_variable):
     files = build_files({"requirements.txt": "my-lib"})
-    stand_in = StandIn(find_pins(files, LIBRARY)[0], LIBRARY, PureWindowsPath("D:/trees/lib"), NEW)
+    stand_in = UnmergedLibrary(find_pins(files, LIBRARY)[0], LIBRARY, PureWindowsPath("D:/trees/lib"), NEW)
     setup = [tuple(install.split()), ("make", "assets")]
 
     link = Pip().prepare_link(LinkRequest(PureWindowsPath("D:/trees/app"), files, setup, [stand_in]))
@@ -451,5 +451,5 @@ def test_damaged_file_raises_nothing(manifest, position, length, insertion):
         for pin in row.find_pins(files, LIBRARY):
             plan_move(row, files, pin, "")
             plan_move(row, files, pin, NEW if pin.kind is PinKind.COMMIT else "1.2")
-            stand_in = StandIn(pin, Library("acme/lib", files), PureWindowsPath("lib"), NEW)
+            stand_in = UnmergedLibrary(pin, Library("acme/lib", files), PureWindowsPath("lib"), NEW)
             row.prepare_link(LinkRequest(PureWindowsPath("app"), files, (), [stand_in]))

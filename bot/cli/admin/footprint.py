@@ -13,9 +13,9 @@ from bot.features.agents.claims.holds.ending import EndQuestion, QuestionEnded
 from bot.features.agents.claims.writes import CLAIM_LABEL_ASPECT, Assign
 from bot.features.agents.runs.comment.feature import RUN_COMMENT
 from bot.features.agents.split.writes import FilePart
-from bot.features.plans.drafts.details import SECTION_ASPECTS, ProposalNoted
-from bot.features.plans.drafts.proposal_closing import CloseProposal, ProposalClosed
-from bot.features.plans.drafts.proposal_notes import WriteProposalNote
+from bot.features.plans.drafts.comment_closing import CloseDraftComment, DraftCommentClosed
+from bot.features.plans.drafts.comment_notes import WriteDraftCommentNote
+from bot.features.plans.drafts.details import SECTION_ASPECTS, DraftCommentNoted
 from bot.features.plans.drafts.table import OPEN_DRAFTS, SECTION_TABLES, is_section_edited_by_person
 from bot.features.plans.rollup.comment import ROLL_UP_ASPECT
 from bot.github.writes.new_issue import IssueFiled
@@ -117,10 +117,10 @@ class CreatedObjectTracker:
                 objects.pop(comment, None)
             case DeleteReplies():
                 self._forget_deleted_replies(action, done)
-            case CloseProposal() | EndQuestion() | WriteProposalNote():
+            case CloseDraftComment() | EndQuestion() | WriteDraftCommentNote():
                 proposal = objects.get(done.comment)
                 details = done.details
-                edit = details.get(ProposalClosed) or details.get(QuestionEnded) or details.get(ProposalNoted)
+                edit = details.get(DraftCommentClosed) or details.get(QuestionEnded) or details.get(DraftCommentNoted)
                 if proposal and proposal.reply and edit and edit.was == proposal.reply[1]:
                     objects[done.comment] = replace(proposal, reply=(proposal.reply[0], done.text or ""))
             case FileIssue() | FilePart() if filed := done.details.get(IssueFiled):

@@ -3,7 +3,7 @@
 from bot.basics.vocabulary import RepoName
 from bot.cli.client.ledger import LedgerView
 from bot.features.agents.claims.barriers import list_agent_issues
-from bot.features.agents.proposals.names import can_file_issues
+from bot.features.agents.split_drafts.names import can_file_issues
 from bot.features.upkeep.plan_finder.facts import FILE_LISTS
 from bot.work.status import is_open_issue_in_served_repo
 

@@ -29,7 +29,7 @@ from bot.cli.client.checkout import complete_item
 from bot.cli.client.supervised import end_with_parent
 from bot.cli.output.formatting import collapse_whitespace, print_safe_text, show_result
 from bot.cli.terminal import json_option, pass_settings
-from bot.config.variables import is_in_practice, read_variables_with_defaults
+from bot.config.variables import is_in_sandbox, read_variables_with_defaults
 from bot.features.agents.runs.operations import IS_PLAN, PREVIEW, TOGETHER
 from bot.messaging.jsonrpc import Nothing
 from bot.record.plain import from_plain, to_plain
@@ -56,7 +56,7 @@ from bot.toolchains.project_command import ProjectCommand
 
 SUBCOMMANDS = (*CONTROL_COMMANDS, tests_command)
 STOPPING_MESSAGE = "Stopping the agents. Their work is kept. Press Ctrl-C again to exit without giving the issues back."
-_PRACTICE_STOPPING_MESSAGE = "Stopping the agents. Their work is deleted with the practice."
+_SANDBOX_STOPPING_MESSAGE = "Stopping the agents. Their work is deleted with the practice."
 EXIT_OK = 0
 EXIT_FAILED = 1
 EXIT_INTERRUPTED = 130
@@ -245,7 +245,7 @@ async def _run_agents(environment: Mapping[str, str], options: Options, load: Pr
         show_slot_table(runner),
         stay_awake_for_work(environment, has_attempt=lambda: any(runner.attempts.values())),
     ):
-        stopping_message = _PRACTICE_STOPPING_MESSAGE if is_in_practice(environment) else STOPPING_MESSAGE
+        stopping_message = _SANDBOX_STOPPING_MESSAGE if is_in_sandbox(environment) else STOPPING_MESSAGE
         stopped = await _run_until_stopped(runner, stopping_message)
     if stopped:
         return EXIT_INTERRUPTED if options.once else EXIT_OK

@@ -29,7 +29,7 @@ from bot.cli.output.formatting import (
 from bot.cli.output.markdown import show_markdown, show_table
 from bot.cli.output.times import localize_times
 from bot.cli.terminal import json_option, pass_settings
-from bot.config.variables import PRACTICE_COMMAND, is_in_practice
+from bot.config.variables import SANDBOX_COMMAND, is_in_sandbox
 from bot.features.agents.runs.comment.feature import TEXTS
 from bot.record.plain import to_plain
 from bot.runner.agents.log import LogReader
@@ -74,9 +74,9 @@ def status_command(environment: Mapping[str, str]) -> None:
     lines = (
         line
         for row in listing.profiles
-        for line in _render_profile(row, scripts, is_practice=is_in_practice(environment))
+        for line in _render_profile(row, scripts, is_sandbox=is_in_sandbox(environment))
     )
-    start = PRACTICE_COMMAND if is_in_practice(environment) else "ecos run"
+    start = SANDBOX_COMMAND if is_in_sandbox(environment) else "ecos run"
     print_safe_text("\n".join(lines) or f"No runner has started yet: `{start} --agent PROFILE` starts one.")
     if listing.runs:
         print_safe_text("")
@@ -94,7 +94,7 @@ def _find_scripts(environment: Mapping[str, str]) -> set[str]:
         return set()
 
 
-def _render_profile(row: ProfileRow, scripts: Container[str] = (), *, is_practice: bool = False) -> Iterator[str]:
+def _render_profile(row: ProfileRow, scripts: Container[str] = (), *, is_sandbox: bool = False) -> Iterator[str]:
     """Yield the lines that show a profile's state, its use today and its limits."""
     state = "paused" if row.paused else f"{row.running} running"
     if row.reviewing:
@@ -116,18 +116,18 @@ def _render_profile(row: ProfileRow, scripts: Container[str] = (), *, is_practic
             f"  limit reached: {option}. No agent starts before midnight UTC, "
             f"unless you raise it with `ecos run set {row.name} --{option} N`."
         )
-    yield f"  runner: {_describe_runner_state(row, is_script=row.name in scripts, is_practice=is_practice)}"
+    yield f"  runner: {_describe_runner_state(row, is_script=row.name in scripts, is_sandbox=is_sandbox)}"
 
 
-def _describe_runner_state(row: ProfileRow, *, is_script: bool, is_practice: bool) -> str:
+def _describe_runner_state(row: ProfileRow, *, is_script: bool, is_sandbox: bool) -> str:
     if row.running or row.reviewing:
         return "busy"
     if row.refusal and not row.is_asking:
         return f"refused: {row.refusal}."
     if row.review_seconds and not (row.attempts or row.is_asking):
         return "not connected. Reviews need no runner of their own."
-    if not row.is_asking and is_practice:
-        return "at rest." if is_script else f"not connected. `{PRACTICE_COMMAND} --agent {row.name}` starts it anew."
+    if not row.is_asking and is_sandbox:
+        return "at rest." if is_script else f"not connected. `{SANDBOX_COMMAND} --agent {row.name}` starts it anew."
     if not row.is_asking:
         command = f"`ecos run` with the token of {row.name}" if row.has_token else f"`ecos run --agent {row.name}`"
         if is_script:

@@ -11,8 +11,8 @@ from bot.cli.output.formatting import quote_lines, strip_github_markup
 from bot.cli.scan.session import ScanSession
 from bot.features.plans.rollup.write_preparation import choose_roll_up_renderer
 from bot.orchestrator.inputs import adoption
+from bot.orchestrator.say.adoption_draft import render_adoption_previews
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.proposal import render_adoption_previews
 from bot.orchestrator.scan_view import trust_unknown_writers
 from bot.state.views import get_issue_ref
 from bot.system.clock import wall_clock
@@ -57,7 +57,7 @@ def build_write_preview(session: ScanSession, ledger: LedgerView, answers: InitA
     audience = Audience(state, ledger.history.get_text, ledger.pages_base_url, now=wall_clock())
     installations = {state.repositories[repo].installation for repo in session.repos}
     adopted = tuple(strip_github_markup(line) for line in render_adoption_previews(installations, audience))
-    if (item := adoption.find_proposal_issue(state)) is None:
+    if (item := adoption.find_adoption_issue(state)) is None:
         return WritePreview(None, None, adopted)
     repository = state.repositories[item.repo].snapshot
     render = choose_roll_up_renderer(

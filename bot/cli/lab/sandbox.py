@@ -20,8 +20,8 @@ from bot.basics.errors import Misconfigured, UserMistake
 from bot.basics.persistent_map import Map
 from bot.basics.vocabulary import Permission
 from bot.cli.lab import sandbox_folder as files
-from bot.cli.lab.practice import run_practice
 from bot.cli.lab.stories import AUDITED_STORY, build_story_error, read_story, resolve_story_path
+from bot.cli.lab.tutorial_sandbox import run_tutorial_sandbox
 from bot.cli.output.formatting import print_safe_text
 from bot.config.folder import get_app_key_path, get_ledger_path, get_local_group_path
 from bot.config.values import read_key_file, validate_http_url
@@ -91,7 +91,7 @@ def sandbox_command(story: str, data: str, git: bool, **given: Any) -> None:
     Your clones and your real installation of ecos stay as they are.
     """
     if given["up"]:
-        _start_practice(given["clones"], given["agent"], given["port"])
+        _start_tutorial_sandbox(given["clones"], given["agent"], given["port"])
         return
     if given["clones"] or given["agent"]:
         raise click.UsageError("CLONE and --agent need --up: add it.")
@@ -114,14 +114,14 @@ def sandbox_command(story: str, data: str, git: bool, **given: Any) -> None:
         raise build_story_error(path, mistake) from mistake
 
 
-def _start_practice(clones: tuple[Path, ...], agent: str | None, port: int) -> None:
+def _start_tutorial_sandbox(clones: tuple[Path, ...], agent: str | None, port: int) -> None:
     """Refuse the options that ``--up`` has no use for, and run it."""
     context = click.get_current_context()
     for name in ("story", "data", "webhook", "secret_file"):
         if context.get_parameter_source(name) is not click.ParameterSource.DEFAULT:
             raise click.UsageError(f"--up has its own account and folder: leave out --{name.replace('_', '-')}.")
 
-    run_practice(context.obj, clones, agent, port)
+    run_tutorial_sandbox(context.obj, clones, agent, port)
 
 
 async def _serve_sandbox(story: Story, options: Options) -> None:

@@ -19,12 +19,12 @@ from bot.cli.plans.drafting import parse_command_words
 from bot.cli.plans.github_wait import print_wait_for_github
 from bot.cli.plans.script_check import check_script
 from bot.commands.parser import parse_terminal_command
-from bot.config.variables import PLANNER_VARIABLE, is_in_practice
-from bot.features.agents.proposals.comment import WrittenIssue, parse_proposal
-from bot.features.agents.proposals.earlier_work.proposed import describe_proposed_waits
+from bot.config.variables import PLANNER_VARIABLE, is_in_sandbox
 from bot.features.agents.runs.operations import TOGETHER
 from bot.features.agents.runs.service.requesting import preselect_together
 from bot.features.agents.split.planner_choice import choose_planning_profile
+from bot.features.agents.split_drafts.comment import WrittenIssue, parse_split_draft
+from bot.features.agents.split_drafts.earlier_work.proposed import describe_proposed_waits
 from bot.features.plans.drafts.commands import Approve
 from bot.features.plans.drafts.needs import list_candidate_drafts
 from bot.features.plans.drafts.table import OPEN_DRAFTS
@@ -66,7 +66,7 @@ class _ProposedSplit:
     waits: Sequence[str]
     """What those issues will wait for outside their plan."""
     fault: CrewFault | None
-    """Why no agent or model wrote the proposal."""
+    """Why no agent or model wrote the draft."""
     planner: str
     """The profile that was to write it, if that is known here."""
     scripts: Sequence[str]
@@ -103,7 +103,7 @@ def approve_draft(
         _print_line(f"Warning: {wait}")
     if shows_checks and split.fault and split.fault is not CrewFault.ABSENT:
         why = DRAFT_TEXTS[Language.ENGLISH].why_failed(
-            fault=split.fault.value, is_practice=is_in_practice(environment), agent=split.planner
+            fault=split.fault.value, is_practice=is_in_sandbox(environment), agent=split.planner
         )
         _print_line(f"Warning: No agent or model wrote this proposal. It is the plan's outline, because {why}.")
     if is_person and split.waits and not click.confirm("Approve it as a plan of its own?", default=True, err=True):
@@ -182,7 +182,7 @@ def _find_split(environment: Mapping[str, str], words: Sequence[str]) -> _Propos
             return None
         audience = ledger.build_audience()
         text = audience.words(draft.body) or ""
-        issues = parse_proposal(text).issues
+        issues = parse_split_draft(text).issues
         existing = [issue for issue in list_issues_to_run(draft.item, audience.work) if issue != draft.item]
         has_choice = has_issues_to_join(issues, len(existing))
         return _ProposedSplit(

@@ -24,12 +24,12 @@ from bot.cli.operations import show_and_get_exit_code
 from bot.cli.output.formatting import print_safe_text, wants_json
 from bot.cli.output.summary import build_all_option, is_read_by_person, quote_command
 from bot.cli.plans import approval, split_command, workflow_approval
+from bot.cli.plans.draft_summary import read_open_drafts
+from bot.cli.plans.draft_table import show_draft
 from bot.cli.plans.drafting import CommandReply, request_draft, send_to_running_bot, show_reply
 from bot.cli.plans.head_test import ask_for_test
 from bot.cli.plans.next_step import describe_step_of
 from bot.cli.plans.plan_summary import PlanSummary
-from bot.cli.plans.proposal_summary import read_open_proposals
-from bot.cli.plans.proposal_table import show_draft
 from bot.cli.plans.review import fetch_current_review, show_review
 from bot.cli.plans.standalone_command import run_docs_unless_served
 from bot.cli.terminal import json_option, pass_environment
@@ -217,7 +217,7 @@ def _answer_from_ledger(
                 return None
             next_step = describe_step_of(message.item, ledger, report, prediction)
             if not wants_json():
-                for draft, text in read_open_proposals(message.item, audience):
+                for draft, text in read_open_drafts(message.item, audience):
                     show_draft(f"{text}\n\n{quote_command('approve', draft)} accepts this proposal.")
         reply: CommandReply = {"ok": not message.failed, "message": replies.render_reply((message,), audience)}
         if isinstance(message, MistakeNoted):

@@ -20,18 +20,18 @@ from bot.cli.operations import show_and_get_exit_code
 from bot.cli.output.formatting import print_safe_text, strip_github_markup, strip_punctuation, wants_json
 from bot.cli.output.markdown import show_markdown
 from bot.cli.output.summary import is_read_by_person
+from bot.cli.plans.draft_address import describe_draft_address
 from bot.cli.plans.draft_progress import DraftProgress
+from bot.cli.plans.draft_summary import can_summarize_draft, show_draft_summary
+from bot.cli.plans.draft_table import show_draft
 from bot.cli.plans.planning_agent import check_planning_agent, run_planning_agent
-from bot.cli.plans.proposal_address import describe_proposal_address
-from bot.cli.plans.proposal_summary import can_summarize_proposal, show_proposal_summary
-from bot.cli.plans.proposal_table import show_draft
 from bot.cli.terminal import json_option, pass_environment
 from bot.commands.command import Command, CommandMistake
 from bot.commands.parser import parse_terminal_command
 from bot.config.messaging import CREWS_QUEUE
-from bot.config.variables import NO_AGENT, is_in_practice
-from bot.features.agents.proposals.texts import TEXTS as SPLIT_TEXTS
-from bot.features.agents.proposals.texts import EmptyPlanClosed
+from bot.config.variables import NO_AGENT, is_in_sandbox
+from bot.features.agents.split_drafts.texts import TEXTS as SPLIT_TEXTS
+from bot.features.agents.split_drafts.texts import EmptyPlanClosed
 from bot.features.plans.drafts.commands import Docs
 from bot.features.plans.drafts.inbounds import CrewReported
 from bot.features.plans.drafts.messages import DraftingConfirmed
@@ -105,9 +105,9 @@ def _show_written_draft(environment: Mapping[str, str], reply: CommandReply) -> 
     reply = show_warning(reply)
     name = reply["draft"]
     text = reply.get("text", "")
-    if is_read_by_person() and can_summarize_proposal(text) and (plan := _name_plan_of_draft(environment, name)):
+    if is_read_by_person() and can_summarize_draft(text) and (plan := _name_plan_of_draft(environment, name)):
         how_to_approve = _describe_outcome(BibliographyCheckOutcome.PROPOSED, name)
-        show_proposal_summary(text, plan=plan, draft=name, closing=reply["message"].removesuffix(how_to_approve))
+        show_draft_summary(text, plan=plan, draft=name, closing=reply["message"].removesuffix(how_to_approve))
     else:
         show_draft(f"{text}\n\n{reply['message']}")
 
@@ -171,10 +171,10 @@ def request_draft(environment: Mapping[str, str], words: Sequence[str], *, if_em
         if EmptyPlanClosed() in messages:
             reply["message"] += f"\n\n{SPLIT_TEXTS[Language.ENGLISH].empty_plan_closed()}"
         elif is_split:
-            address = describe_proposal_address(environment, draft)
+            address = describe_draft_address(environment, draft)
             reply["message"] = f"{address}\n\n{reply['message']}"
     if isinstance(report[0], CrewReported):
-        reply = add_model_failure(report[0], reply, is_practice=is_in_practice(environment), is_split=is_split)
+        reply = add_model_failure(report[0], reply, is_sandbox=is_in_sandbox(environment), is_split=is_split)
     return {**reply, "ok": not any(message.failed for message in messages)}
 
 
@@ -186,7 +186,7 @@ def _find_chosen_agent(environment: Mapping[str, str], name: str) -> str:
 
 
 def add_model_failure(
-    report: CrewReported, reply: CommandReply, *, is_practice: bool = False, is_split: bool = False
+    report: CrewReported, reply: CommandReply, *, is_sandbox: bool = False, is_split: bool = False
 ) -> CommandReply:
     """Return ``reply`` with why the model was not used, unless it already says so, and with the error itself.
 
@@ -197,7 +197,7 @@ def add_model_failure(
     paragraphs = []
     if report.body and report.fault:
         reason = explain_crew_fault(
-            report.fault, report.flaws, is_practice=is_practice, agent=report.agent, is_split=is_split
+            report.fault, report.flaws, is_sandbox=is_sandbox, agent=report.agent, is_split=is_split
         )
         # A split says why its agent has failed, in words that may differ from ``reason`` by the profile's name.
         is_agent_fault = report.fault in (CrewFault.AGENT_FAILED, CrewFault.NO_ANSWER_FILE)

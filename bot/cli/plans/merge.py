@@ -25,6 +25,7 @@ from bot.cli.output.formatting import (
     wants_json,
 )
 from bot.cli.output.markdown import show_sentences
+from bot.cli.plans.feedback import format_feedback
 from bot.cli.plans.merge_summary import (
     describe_shared_lines,
     describe_summary,
@@ -33,7 +34,6 @@ from bot.cli.plans.merge_summary import (
     offer_to_close_plan,
 )
 from bot.cli.plans.next_step import read_next_step
-from bot.cli.plans.remarks import format_remarks
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.installation import is_in_agent_run
 from bot.config.settings import read_settings
@@ -264,7 +264,7 @@ def describe_merge_list(merge_list: MergeList, *, despite_checks: bool = False) 
 def _describe_notes(rows: Iterable[MergeListRow], label: str = "") -> Iterator[str]:
     for group in group_repeated(rows, lambda row: (row.note, row.details)):
         yield f"{label}{format_item_names([row.item for row in group])} {group[0].note}"
-        yield from format_remarks(group[0].details, indent=3)
+        yield from format_feedback(group[0].details, indent=3)
 
 
 def _describe_steps(row: MergeListRow, *, despite_checks: bool) -> Iterator[str]:

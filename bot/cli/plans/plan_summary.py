@@ -8,9 +8,9 @@ from bot.cli.client.ledger import LedgerView
 from bot.cli.output.formatting import collapse_whitespace, format_count, strip_github_markup
 from bot.cli.output.markdown import show_markdown, show_table
 from bot.cli.output.summary import print_wrapped, quote_command, wants_all
+from bot.cli.plans.draft_address import describe_draft_address
+from bot.cli.plans.draft_summary import can_summarize_draft, read_open_drafts, show_draft_summary
 from bot.cli.plans.next_step import build_step_finder, describe_next_step
-from bot.cli.plans.proposal_address import describe_proposal_address
-from bot.cli.plans.proposal_summary import can_summarize_proposal, read_open_proposals, show_proposal_summary
 from bot.cli.plans.review import (
     describe_checks,
     describe_pull_state,
@@ -35,7 +35,7 @@ from bot.features.pulls.merging.predicting.prediction import predict_from_state
 from bot.features.pulls.merging.predicting.prediction_texts import describe_merge_condition, explain_sequence
 from bot.features.pulls.merging.request.prediction_data import HaltedPull
 from bot.findings.kinds import Verdict
-from bot.findings.wording import MAX_NAMES_PER_REMARK
+from bot.findings.wording import MAX_NAMES_PER_DETAIL
 from bot.orchestrator.say import replies
 from bot.orchestrator.why.bot_report import BotReport
 from bot.state.feature_tables.merges import MergeStage, find_request_to_show
@@ -65,13 +65,13 @@ class PlanSummary:
         self._ending = strip_github_markup(describe_pull_ending(self._item, self._audience))
 
     def show(self, environment: Mapping[str, str]) -> None:
-        """Print the plan's open proposals, and its work. With ``--all``, that is the whole review."""
-        has_proposal = self._show_proposals(environment)
+        """Print the plan's open drafts, and its work. With ``--all``, that is the whole review."""
+        has_draft = self._show_drafts(environment)
         rows = [*self._list_open_rows(), *self._list_ended_rows()]
-        if has_proposal and not rows:
+        if has_draft and not rows:
             return
         title = f"{self._name} {collapse_whitespace(self._review.item.title)}"
-        print_wrapped([f"\n{title}" if has_proposal else title], bold=True)
+        print_wrapped([f"\n{title}" if has_draft else title], bold=True)
         print_wrapped(
             [*self._describe_answer(), *describe_next_step(self._step, self._audience, with_reason=self._step.is_harm)]
         )
@@ -84,22 +84,22 @@ class PlanSummary:
         if rows:
             print_wrapped([""])
             show_table(("issue", "pull request", "state", "title"), rows)
-        sections = describe_sections(_keep_only_doubts(self._review), _KINDS_IN_TABLE, MAX_NAMES_PER_REMARK)
+        sections = describe_sections(_keep_only_doubts(self._review), _KINDS_IN_TABLE, MAX_NAMES_PER_DETAIL)
         print_wrapped([*sections, *self._describe_pulls()])
         if self._step.can_merge and not self._prediction.asked_github:
             print_wrapped([f"\n{TEXTS[self._audience.language].plan_unasked()}"])
         if self._review.pull_requests:
             print_wrapped([f"\n{quote_command('plan', self._name, '--all')} adds the commits, tests and reviews."])
 
-    def _show_proposals(self, environment: Mapping[str, str]) -> bool:
+    def _show_drafts(self, environment: Mapping[str, str]) -> bool:
         """Print the splits that await an approval, and return whether there is one."""
-        has_proposal = False
-        for draft, text in read_open_proposals(self._item, self._audience):
-            if can_summarize_proposal(text):
-                address = describe_proposal_address(environment, draft)
-                show_proposal_summary(text, plan=self._name, draft=draft, closing=address)
-                has_proposal = True
-        return has_proposal
+        has_draft = False
+        for draft, text in read_open_drafts(self._item, self._audience):
+            if can_summarize_draft(text):
+                address = describe_draft_address(environment, draft)
+                show_draft_summary(text, plan=self._name, draft=draft, closing=address)
+                has_draft = True
+        return has_draft
 
     def _describe_answer(self) -> Iterator[str]:
         if self._ending:

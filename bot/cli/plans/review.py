@@ -8,8 +8,8 @@ from bot.cli.client.remote import call_as_operator
 from bot.cli.client.service import read_live_facts
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.output.markdown import is_stdout_terminal, show_sentences
+from bot.cli.plans.feedback import format_feedback
 from bot.cli.plans.merge_summary import describe_shared_lines, format_pin_side_effect
-from bot.cli.plans.remarks import format_remarks
 from bot.cli.plans.sections import format_item, format_reasons, format_section
 from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.oversight.review.builder import describe_review
@@ -32,9 +32,9 @@ from bot.features.pulls.merging.predicting.prediction import predict_from_state
 from bot.features.pulls.merging.request.arguments import CheckSummary, FailedCheckRow, JudgeChecks, JudgedChecks
 from bot.features.pulls.merging.request.prediction_data import MergePrediction
 from bot.features.pulls.merging.request.selection import MAX_UNPACED_PULLS
+from bot.findings.detail import FindingDetail
 from bot.findings.finding import Finding
 from bot.findings.kinds import FindingKind, Verdict
-from bot.findings.remark import Remark
 from bot.findings.wording import WordedVerdict, word_finding
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
@@ -259,14 +259,14 @@ def _describe_pushed_commit(pushed: PushedCommitReview) -> Iterator[str]:
     if pushed.tested:
         yield from _describe_test_conditions(pushed.tested)
     if not pushed.has_outdated_review:
-        yield from format_remarks(pushed.remarks, indent=6)
+        yield from format_feedback(pushed.remarks, indent=6)
     if pushed.proof and (review := pushed.proof.review):
         yield f"      {_format_review_cost(review.seconds, review.dollars)}"
 
 
 def _describe_test_commands(pushed: PushedCommitReview) -> Iterator[str]:
     for results in pushed.results:
-        yield from format_remarks([Remark(results.words, results.commands)], indent=6)
+        yield from format_feedback([FindingDetail(results.words, results.commands)], indent=6)
 
 
 def _describe_test_conditions(tested: PassConditions) -> Iterator[str]:

@@ -3,8 +3,8 @@
 from collections.abc import Iterable, Iterator, Sequence
 
 from bot.cli.output.formatting import collapse_whitespace
+from bot.cli.plans.feedback import format_feedback
 from bot.cli.plans.merge_summary import format_item_names
-from bot.cli.plans.remarks import format_remarks
 from bot.features.oversight.review.data import NamedItem
 from bot.features.oversight.review.section_rows import Row, Subject
 from bot.features.oversight.review.sections import Section
@@ -35,7 +35,7 @@ def _format_row(row: Row, max_names: int | None) -> Iterator[str]:
     if head:
         yield f"  {head}"
     yield from format_reasons(row.reasons, max_names)
-    yield from format_remarks(row.details, indent=4 if head else 2, max_names=max_names)
+    yield from format_feedback(row.details, indent=4 if head else 2, max_names=max_names)
     for quote in row.quotes:
         if quote.speaker:
             yield f"    {quote.speaker}"
@@ -61,4 +61,4 @@ def format_item(item: NamedItem) -> str:
 def format_reasons(reasons: Iterable[WordedFinding], max_names: int | None = None) -> Iterator[str]:
     for reason in reasons:
         yield f"    {reason.words}"
-        yield from format_remarks(reason.details, indent=6, max_names=max_names)
+        yield from format_feedback(reason.details, indent=6, max_names=max_names)

@@ -189,7 +189,7 @@ def _ask_what_to_split(problem: str) -> int:
 
 
 def _names_item(environment: Mapping[str, str], words: Sequence[str]) -> bool:
-    """Tell whether ``words`` have ``--issue`` or begin with an item, so that the rest of them is a wish."""
+    """Tell whether ``words`` have ``--issue`` or begin with an item, so that the rest of them is feedback."""
     if any(word.startswith("--issue") for word in words):
         return True
     first_words = " ".join(words).split()[:3]

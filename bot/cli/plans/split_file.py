@@ -97,9 +97,9 @@ def _read_neighbours(environment: Mapping[str, str], argument: str, file: FileNa
 
 
 def should_plan_again(environment: Mapping[str, str], item: str, options: SplitOptions) -> bool:
-    """Tell whether ``item`` has an unedited proposal from its outline, although a planner was or is asked for.
+    """Tell whether ``item`` has an unedited draft from its outline, although a planner was or is asked for.
 
-    So it is if the proposal was made with another choice of ``--no-plan``, ``--script`` or ``--every``,
+    So it is if the draft was made with another choice of ``--no-plan``, ``--script`` or ``--every``,
     or if a new look may have found something else.
     """
     wants_agent = options.agent not in ("", NO_AGENT)
@@ -118,14 +118,14 @@ def should_plan_again(environment: Mapping[str, str], item: str, options: SplitO
 def request_split(
     environment: Mapping[str, str],
     item: str,
-    wish: Sequence[str],
+    feedback: Sequence[str],
     options: SplitOptions,
     *,
     source: str,
     if_empty: str = "",
 ) -> CommandReply:
     """Have the master issue ``item`` split, which was just written from ``source``, and return the reply."""
-    words = ("split", item, *wish, *options.last_words)
+    words = ("split", item, *feedback, *options.last_words)
     reply = request_draft(environment, words, if_empty=if_empty)
     if not reply["ok"]:
         retry_command = shell_join((get_program_name(), "split", item, *options.last_words))

@@ -17,12 +17,12 @@ from bot.cli.client.targets import find_checkout_repository
 from bot.cli.output.formatting import print_safe_text, strip_github_markup, wants_json
 from bot.cli.output.summary import is_read_by_person
 from bot.cli.plans.approval import run_preflight
+from bot.cli.plans.draft_address import describe_draft_address
 from bot.cli.plans.drafting import CommandReply
-from bot.cli.plans.proposal_address import describe_proposal_address
 from bot.cli.plans.split_file import SplitOptions, request_split, should_plan_again
 from bot.cli.terminal import require_confirmation
 from bot.features.agents.plan_files.arguments import (
-    LookReport,
+    PreviewReport,
     TypedPlan,
     TypedPlanAnswer,
     TypedPlanConfirmed,
@@ -30,9 +30,9 @@ from bot.features.agents.plan_files.arguments import (
 )
 from bot.features.agents.plan_files.operations import PREVIEW_TYPED, WRITE_TYPED
 from bot.features.agents.plan_files.typed_text import clean_typed_text
-from bot.features.agents.proposals.comment import split_lines_and_code_blocks
 from bot.features.agents.split.choice.selectors import LeftOutReason
 from bot.features.agents.split.choice.words import split_repository_names
+from bot.features.agents.split_drafts.comment import split_lines_and_code_blocks
 from bot.runner_api.preflight.report import PreflightRequest
 from bot.system.terminal import get_program_name, has_terminal, shell_join
 from bot.work.batches import MAX_NAMED_OPEN_ISSUES
@@ -54,10 +54,10 @@ _LEFT_OUT_REASONS = {
 def split_sentence(environment: Mapping[str, str], words: Sequence[str], options: SplitOptions) -> CommandReply:
     """Open the master issue of the sentence or plan in the first of ``words``, have it split, and return the reply.
 
-    The other words are a wish.
+    The other words are feedback.
     """
     text = clean_typed_text(words[0])
-    wish = words[1:]
+    feedback = words[1:]
     typed = TypedPlan(
         text=text,
         repositories=options.repositories,
@@ -76,17 +76,17 @@ def split_sentence(environment: Mapping[str, str], words: Sequence[str], options
         return {"ok": True, "message": "Nothing would change, so nothing was written."}
     if not preview.is_plan:
         return _start_without_plan(environment, confirmed)
-    is_repeated = (preview.draft or preview.is_filed) and not wish
+    is_repeated = (preview.draft or preview.is_filed) and not feedback
     if preview.issue and is_repeated and not should_plan_again(environment, preview.issue, options):
         return _report_repetition(environment, preview.issue, preview, options)
-    if wish and not preview.has_planner:
+    if feedback and not preview.has_planner:
         raise UserMistake(
             "Nothing was written: the words after the sentence are a wish, which needs a planner. "
             "If they belong to the sentence, put them inside its quotes"
         )
     item = call_as_operator(environment, WRITE_TYPED, confirmed)
     print_safe_text(f"{item} is the master issue.", err=True)
-    reply = request_split(environment, item, wish, options, source="your text")
+    reply = request_split(environment, item, feedback, options, source="your text")
     if preview.look and not options.yes and is_read_by_person() and "text" in reply:
         reply["text"] = _DIFF_WITH_HEADING.sub("", reply["text"])  # The person has just read them.
     return reply
@@ -118,21 +118,21 @@ def _has_nothing_to_propose(preview: TypedPlanPreview, options: SplitOptions) ->
 
 
 def _fetch_preview(environment: Mapping[str, str], typed: TypedPlan, options: SplitOptions) -> TypedPlanAnswer:
-    """Ask the bot what it would write, and show what its look has found, unless the proposal follows at once."""
+    """Ask the bot what it would write, and show what its look has found, unless the draft follows at once."""
     if typed.copy or typed.looks_first:
         print_safe_text("Looking at the repositories. Nothing is written meanwhile.", err=True)
     answer = call_as_operator(environment, PREVIEW_TYPED, typed)
-    if answer.preview and (look := answer.preview.look):
+    if answer.preview and (preview := answer.preview.look):
         if not options.yes or _has_nothing_to_propose(answer.preview, options):
-            print_safe_text("\n".join(_list_look_lines(look)), err=True)
-        for fault in look.faults:
+            print_safe_text("\n".join(_list_preview_lines(preview)), err=True)
+        for fault in preview.faults:
             print_safe_text(f"Warning: {fault}", err=True)
     return answer
 
 
-def _list_look_lines(look: LookReport) -> Iterator[str]:
+def _list_preview_lines(preview: PreviewReport) -> Iterator[str]:
     """Yield what a look has found as plain text, with its diffs indented."""
-    for piece in split_lines_and_code_blocks(look.text):
+    for piece in split_lines_and_code_blocks(preview.text):
         if isinstance(piece, list):
             yield from (f"    {line}" for line in piece)
         elif piece:
@@ -230,12 +230,12 @@ def _describe_preview(preview: TypedPlanPreview, *, will_ask: bool) -> Iterator[
 def _report_repetition(
     environment: Mapping[str, str], item: str, preview: TypedPlanPreview, options: SplitOptions
 ) -> CommandReply:
-    """Say that ``item`` was made from the same text, and where its proposal waits or what is still open."""
+    """Say that ``item`` was made from the same text, and where its draft waits or what is still open."""
     draft = preview.draft
     command = shell_join((get_program_name(), "split", item, *options.last_words))
     paragraphs = [f"{item} has this text already, so nothing was written."]
     if draft:
-        paragraphs.append(describe_proposal_address(environment, draft))
+        paragraphs.append(describe_draft_address(environment, draft))
         paragraphs.append(f"`ecos approve {draft}` accepts it, and `{command}` asks for a new one.")
     elif not options.is_plan:
         drop = shell_join((get_program_name(), "drop", item))

@@ -15,8 +15,8 @@ from bot.cli.output.formatting import print_safe_text, wants_json
 from bot.cli.output.markdown import is_stdout_terminal, show_sentences
 from bot.cli.output.summary import quote_command
 from bot.cli.output.times import format_output_time
+from bot.cli.plans.draft_table import show_draft
 from bot.cli.plans.drafting import CommandReply, add_model_failure, show_warning
-from bot.cli.plans.proposal_table import show_draft
 from bot.cli.scan.running import ScanClient, add_rate_limit_wait
 from bot.cli.scan.screen import show_progress_bar
 from bot.cli.standalone import reading

@@ -182,7 +182,7 @@ def _describe_next_branch(ledger: LedgerView, report: BotReport | None) -> Itera
     finder = TurnFinder(ledger.build_audience().work, read_live_facts(report))
     for issue in finder.joint_runs.list_startable_blocked_issues():
         plan = finder.joint_runs.find_plan(issue)
-        if plan and finder.find_turn(issue).cause is TurnCause.NEXT_ROUND:
+        if plan and finder.find_turn(issue).cause is TurnCause.NEXT_OCCURRENCE:
             yield (
                 f"{get_issue_ref(ledger.state, issue)} begins in the next round, since two pull requests would wait "
                 f"for each other: merge those of {get_issue_ref(ledger.state, plan)}"

@@ -30,7 +30,7 @@ from bot.runner.profiles.enrolment import warn_of_missing_wrapper
 from bot.runner.profiles.isolation import isolate_if_possible
 from bot.runner.profiles.recorded import load_local_profile
 from bot.runner.reading.agent import ReadingAgent
-from bot.runner.reading.proposal_writer import ProposalWriter
+from bot.runner.reading.draft_writer import SplitDraftWriter
 from bot.state.feature_tables.bookings import MICROS_PER_DOLLAR, Booking, JobBooking, Usage
 from bot.system.clock import wall_clock
 
@@ -105,7 +105,7 @@ class StandaloneRunner:
             try:
                 posted.agent = self.name
                 posted.on_change()
-                writer = ProposalWriter(parts, _read_input(posted).reading, agent, use.name)
+                writer = SplitDraftWriter(parts, _read_input(posted).reading, agent, use.name)
                 while posted in board.posted:
                     if posted.result is None:
                         posted.result = await writer.carry_out(_read_input(posted).step)

@@ -16,7 +16,7 @@ from bot.cli.client.targets import ScanTarget, parse_target
 from bot.cli.index import UNQUOTED_ITEM_HINT
 from bot.commands.command import CommandMistake
 from bot.commands.parser import parse_terminal_command
-from bot.config.variables import is_in_practice
+from bot.config.variables import is_in_sandbox
 from bot.features.plans.drafts.commands import Docs
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.quoted_input import TERMINAL_LINE_ID, add_terminal_line, build_mistake_message
@@ -52,7 +52,7 @@ class UnservedCommand:
 def find_unserved_command(environment: Mapping[str, str], words: Sequence[str]) -> UnservedCommand | None:
     """Parse ``words``, unless they are for the running bot. Raises UserMistake or Misconfigured if they are wrong."""
     # The token must not go to the real GitHub for a name that was meant for the simulated one.
-    if is_demo(environment) or is_in_practice(environment):
+    if is_demo(environment) or is_in_sandbox(environment):
         return None
     is_bot_running = _is_bot_running(environment)
     with open_ledger_view_or_empty(environment) as ledger:

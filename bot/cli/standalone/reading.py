@@ -12,7 +12,7 @@ from bot.cli.scan.plans import PlanReader
 from bot.cli.scan.readers import record_repository_readers
 from bot.cli.scan.repositories import Found
 from bot.cli.scan.scanner import Scanner
-from bot.features.agents.proposals.repositories import find_named_repositories
+from bot.features.agents.split_drafts.repositories import find_named_repositories
 from bot.features.plans.drafts.writers.draft_writer import build_item_audience
 from bot.features.plans.drafts.writers.unlinked_work import find_tied_items
 from bot.github import listing, reader

@@ -66,7 +66,7 @@ class Traffic:
     def __init__(self, api_url: str, repositories: Iterable[RepoName]) -> None:
         self.exchanges: list[Exchange] = []
         self.fatal: Exchange | None = None
-        """The first exchange that shows a fault which no repetition mends."""
+        """The first exchange that shows a fault which no repetition fixes."""
         self._base_path = httpx2.URL(api_url).path.rstrip("/")
         self._repositories = {name.casefold() for name in repositories}
 

@@ -79,15 +79,15 @@ class Tutorial:
         self._plan = await self._operator.call(WRITE_TYPED, TypedPlanConfirmed(typed, answer.preview))
         await self._wait_for(self._find_plan)
         await self._send_command("split", self._plan)
-        proposal = await self._wait_for(self._find_proposal)
-        if fault := OPEN_DRAFTS.of(self._bot.state)[proposal].fault:
+        draft = await self._wait_for(self._find_draft)
+        if fault := OPEN_DRAFTS.of(self._bot.state)[draft].fault:
             raise Outage(f"The scripted agent has not written the proposal ({fault.value}): {self._plan} says why.")
         return f"{self._plan} has the sentence, and the agent's proposal"
 
     async def approve(self) -> str:
         await self._operator.call_with_retry(CHECK, PreflightRequest(self._plan))
         await self._operator.call_with_retry(TOGETHER, Together(self._plan, True))
-        await self._send_command("approve", await self._wait_for(self._find_proposal))
+        await self._send_command("approve", await self._wait_for(self._find_draft))
         count = len(self._example["issues"])
         await self._wait_for(lambda: (position := self._find_position()) and position.counts.total == count)
         return f"{count} issues are filed"
@@ -193,7 +193,7 @@ class Tutorial:
         plan = self._find_plan()
         return self._build_finder().stages.find_position(plan) if plan else None
 
-    def _find_proposal(self) -> DraftId | None:
+    def _find_draft(self) -> DraftId | None:
         position = self._find_position()
         return position.proposal if position else None
 

@@ -9,7 +9,7 @@ from bot.basics.errors import Misconfigured
 from bot.cli.agents.local_jobs import LocalJobs
 from bot.cli.up.needs import print_with_time
 from bot.config.variables import AGENT_VARIABLE, NO_AGENT
-from bot.record.looks import COPY_PROFILE
+from bot.record.previews import COPY_PROFILE
 from bot.runner.agents.profiles import build_profile_loader
 from bot.runner.profiles.isolation import isolate_if_possible
 

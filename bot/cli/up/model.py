@@ -12,7 +12,7 @@ from bot.config.crews import (
     READS_CODE_VARIABLE,
     read_crew_settings,
 )
-from bot.config.variables import is_in_practice, read_variables_with_defaults
+from bot.config.variables import is_in_sandbox, read_variables_with_defaults
 from bot.crews.llm.providers import resolve_model_route
 from bot.crews.settings import EXTRACTIVE, ModelSettings
 from bot.system.network.clients import create_client
@@ -92,7 +92,7 @@ async def find_model_fault(model: ModelSettings, environment: Mapping[str, str])
     address = str(resolve_model_route(model).base_url).rstrip("/")
     headers = {"authorization": f"Bearer {model.key}"} if model.key else {}
     address_hint = key_hint = _CHANGE_MODEL_HINT
-    if is_in_practice(environment):
+    if is_in_sandbox(environment):
         address_hint = "ECOS_LLM_BASE_URL before you start the practice"
         key_hint = f"{KEY_VARIABLE} before you start the practice"
     try:

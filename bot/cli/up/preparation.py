@@ -32,7 +32,7 @@ from bot.config.variables import (
     PLANNER_DRAFTS_VARIABLE,
     PLANNER_VARIABLE,
     get_data_dir,
-    is_in_practice,
+    is_in_sandbox,
     read_variables_with_defaults,
 )
 from bot.crews.settings import EXTRACTIVE
@@ -74,7 +74,7 @@ def prepare_start(
         print_safe_text("ecos is set up already, so the options of `ecos init` count only with --replace.")
     _save_model(terminal, model_settings)
     _save_and_apply_settings(terminal, notify_settings)
-    if not is_in_practice(terminal.environment):  # Before the test commands, which are proposed from the base.
+    if not is_in_sandbox(terminal.environment):  # Before the test commands, which are proposed from the base.
         offer_conventions(terminal, may_ask=may_ask, is_policy_new=is_policy_new)
     is_first_time = not terminal.load_settings().get(AGENT_VARIABLE)
     accepted: list[str] = []
@@ -90,7 +90,7 @@ def prepare_start(
     else:
         name = read_variables_with_defaults(terminal.load_settings())[AGENT_VARIABLE] or NO_MODEL
     installs_crewai = False
-    if may_ask and not is_in_practice(terminal.environment):
+    if may_ask and not is_in_sandbox(terminal.environment):
         installs_crewai = _choose_draft_writer(
             terminal, name, is_first_time=is_first_time, has_model_option=bool(model)
         )

@@ -14,7 +14,7 @@ from bot.work.status import is_open_issue_in_served_repo
 POLL_INTERVAL_SECONDS = 0.5
 STOP_SECONDS = 10
 RETRY_SECONDS = 5
-"""The pause after a runner could not start. The user may mend its profile meanwhile."""
+"""The pause after a runner could not start. The user may fix its profile meanwhile."""
 
 
 class ScriptRunners:

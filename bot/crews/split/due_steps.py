@@ -1,6 +1,6 @@
 """Decides which step of a split is due after those that are done, and what the split's result is.
 
-The planner proposes and ecos checks, until the proposal has no problem. Then the critic reads it once, and
+The planner proposes and ecos checks, until the draft has no problem. Then the critic reads it once, and
 the planner answers its findings.
 """
 
@@ -13,11 +13,11 @@ from typing import Any
 from msgspec import Struct, structs
 
 from bot.crews.port import Step
-from bot.crews.proposal import WISH_FIELDS, Proposal
 from bot.crews.serialization import MalformedJson, parse_dataclass
+from bot.crews.split_draft import PLAN_FEEDBACK_FIELDS, SplitDraft
 
-MAX_PROPOSALS = 4
-"""The largest number of proposals that the planner may make in one split."""
+MAX_DRAFTS = 4
+"""The largest number of drafts that the planner may make in one split."""
 
 
 class SplitRole(StrEnum):
@@ -29,11 +29,11 @@ class SplitRole(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Remark:
-    """One problem that the check or the critic found in a proposal."""
+class DraftNote:
+    """One problem that the check or the critic found in a draft."""
 
     key: str
-    """The proposed issue or the line that the remark is about. It is empty for the whole proposal."""
+    """The proposed issue or the line that the remark is about. It is empty for the whole draft."""
     text: str
 
 
@@ -41,7 +41,7 @@ class Remark:
 class Review:
     """The answer of the check or the critic, which lists the problems that the planner has to fix."""
 
-    problems: tuple[Remark, ...]
+    problems: tuple[DraftNote, ...]
 
 
 def get_step_role(step: Step) -> str:
@@ -55,12 +55,12 @@ def find_next_role(done: Sequence[Step]) -> SplitRole | None:
         return SplitRole.PLANNER
     if roles[-1] == SplitRole.PLANNER:
         return SplitRole.CHECK
-    if roles.count(SplitRole.PLANNER) >= MAX_PROPOSALS:
+    if roles.count(SplitRole.PLANNER) >= MAX_DRAFTS:
         return None
     if parse_dataclass(Review, done[-1].answer).problems:
         return SplitRole.PLANNER
-    proposal = find_last_proposal(done)
-    if proposal and not proposal.issues and (proposal.concerned or proposal.reply):
+    split_draft = find_last_draft(done)
+    if split_draft and not split_draft.issues and (split_draft.concerned or split_draft.reply):
         return None  # The critic judges only issues.
     return None if SplitRole.CRITIC in roles else SplitRole.CRITIC
 
@@ -76,13 +76,13 @@ def validate_next_split_step(done: Sequence[Step], step: Step) -> None:
     role = find_next_role(done)
     if role is None or step.name != build_step_name(role, done):
         raise MalformedJson(f"$.name: expected {role or 'no step'}, found {step.name[:40]!r}")
-    parse_dataclass(Proposal if role is SplitRole.PLANNER else Review, step.answer)
+    parse_dataclass(SplitDraft if role is SplitRole.PLANNER else Review, step.answer)
 
 
-def find_last_proposal(done: Sequence[Step]) -> Proposal | None:
-    """Return the planner's last proposal among the steps that are ``done``, or None if it has made none."""
+def find_last_draft(done: Sequence[Step]) -> SplitDraft | None:
+    """Return the planner's last draft among the steps that are ``done``, or None if it has made none."""
     answers = [step.answer for step in done if get_step_role(step) == SplitRole.PLANNER]
-    return parse_dataclass(Proposal, answers[-1]) if answers else None
+    return parse_dataclass(SplitDraft, answers[-1]) if answers else None
 
 
 def dump_prompt_json(value: object, indent: int | None = None) -> str:
@@ -93,5 +93,5 @@ def dump_prompt_json(value: object, indent: int | None = None) -> str:
 
 def _to_json_object(record: Any) -> dict[str, object]:
     values = structs.asdict(record) if isinstance(record, Struct) else asdict(record)
-    # A planner that is not asked for the keys of a wish would fill them in if it saw them.
-    return {name: value for name, value in values.items() if value or name not in WISH_FIELDS}
+    # A planner that is not asked for the keys of feedback would fill them in if it saw them.
+    return {name: value for name, value in values.items() if value or name not in PLAN_FEEDBACK_FIELDS}

@@ -9,19 +9,19 @@ import yaml
 from bot.crews.brief import Brief
 from bot.crews.llm.answer_parsing import parse_model_answer
 from bot.crews.prompt_data import DATA_BLOCK_END, DATA_BLOCK_START
-from bot.crews.proposal import (
+from bot.crews.serialization import MalformedJson
+from bot.crews.split.due_steps import SplitRole
+from bot.crews.split_draft import (
     MAX_PROPOSED_BODY_LENGTH,
     MAX_PROPOSED_TITLE_LENGTH,
     MAX_QUOTE_LENGTH,
     MAX_REPLY_LENGTH,
-    WISH_FIELDS,
-    Proposal,
+    PLAN_FEEDBACK_FIELDS,
     Revision,
+    SplitDraft,
     SplitInstructions,
     apply_revision,
 )
-from bot.crews.serialization import MalformedJson
-from bot.crews.split.due_steps import SplitRole
 
 PROMPTS = yaml.safe_load((Path(__file__).parent / "prompts.yaml").read_text("utf-8"))
 MAX_REQUEST_CHARS = 4_000
@@ -79,25 +79,25 @@ def describe_plan(brief: Brief, text: str) -> dict[str, object]:
     }
 
 
-def render_wish_instructions(role: SplitRole, wish: SplitInstructions) -> str:
-    if not wish.issues_at_work:
+def render_plan_feedback_instructions(role: SplitRole, feedback: SplitInstructions) -> str:
+    if not feedback.issues_at_work:
         return str(PROMPTS[role]["wish"])
     return str(PROMPTS[role]["wish_at_work"]).format(reply=MAX_REPLY_LENGTH)
 
 
-def describe_wish(wish: SplitInstructions) -> dict[str, object]:
-    data: dict[str, object] = {"wish": wish.words, "unticked": wish.unticked}
-    if wish.issues_at_work:
-        rows = map(asdict, wish.issues_at_work)
+def describe_plan_feedback(feedback: SplitInstructions) -> dict[str, object]:
+    data: dict[str, object] = {"wish": feedback.words, "unticked": feedback.unticked}
+    if feedback.issues_at_work:
+        rows = map(asdict, feedback.issues_at_work)
         data["issues_at_work"] = [{name: value for name, value in row.items() if name != "id"} for row in rows]
-        data["earlier_wishes"] = wish.earlier_wishes
+        data["earlier_wishes"] = feedback.earlier_wishes
     return data
 
 
 def render_answer_form(kind: type, brief: Brief) -> str:
     """Return how an answer of the type ``kind`` must look."""
-    form: str = PROMPTS["answers"]["for_request" if kind is Proposal and is_short_request(brief) else kind.__name__]
-    if brief.issues_at_work and kind in (Proposal, Revision):
+    form: str = PROMPTS["answers"]["for_request" if kind is SplitDraft and is_short_request(brief) else kind.__name__]
+    if brief.issues_at_work and kind in (SplitDraft, Revision):
         return form.removesuffix("}") + str(PROMPTS["answers"]["ending_for_wish"])
     return form
 
@@ -106,31 +106,31 @@ def wrap_in_data_block(text: str) -> str:
     return f"{DATA_BLOCK_START}\n{text}\n{DATA_BLOCK_END}"
 
 
-def list_answer_fields(kind: type, *, for_wish: bool = False) -> dict[str, Any]:
+def list_answer_fields(kind: type, *, for_plan_feedback: bool = False) -> dict[str, Any]:
     """Return the fields of the answer type ``kind`` that a model fills in, with their types."""
-    unasked = ("lines_read", *(() if for_wish else WISH_FIELDS))
+    unasked = ("lines_read", *(() if for_plan_feedback else PLAN_FEEDBACK_FIELDS))
     return {name: hint for name, hint in get_type_hints(kind).items() if name not in unasked}
 
 
-def get_answer_fields(proposal: Proposal | None) -> dict[str, object]:
-    """Return the fields of ``proposal`` that the planner wrote, without those that ecos sets."""
-    for_wish = bool(proposal and (proposal.concerned or proposal.reply))
-    names = list_answer_fields(Proposal, for_wish=for_wish)
+def get_answer_fields(split_draft: SplitDraft | None) -> dict[str, object]:
+    """Return the fields of ``split_draft`` that the planner wrote, without those that ecos sets."""
+    for_plan_feedback = bool(split_draft and (split_draft.concerned or split_draft.reply))
+    names = list_answer_fields(SplitDraft, for_plan_feedback=for_plan_feedback)
     # The title is asked for once, and no revision changes it.
-    return {name: getattr(proposal, name) for name in names if name != "title"}
+    return {name: getattr(split_draft, name) for name in names if name != "title"}
 
 
-def parse_planner_answer(text: str, last_proposal: Proposal | None) -> Proposal:
-    """Return the proposal that results from the planner's answer. Raises MalformedJson.
+def parse_planner_answer(text: str, last_draft: SplitDraft | None) -> SplitDraft:
+    """Return the draft that results from the planner's answer. Raises MalformedJson.
 
-    A whole proposal is accepted in place of a revision too.
+    A whole draft is accepted in place of a revision too.
     """
-    if last_proposal is None:
-        return parse_model_answer(Proposal, text)
+    if last_draft is None:
+        return parse_model_answer(SplitDraft, text)
     try:
-        return apply_revision(last_proposal, parse_model_answer(Revision, text))
+        return apply_revision(last_draft, parse_model_answer(Revision, text))
     except MalformedJson as error:
         try:
-            return parse_model_answer(Proposal, text)
+            return parse_model_answer(SplitDraft, text)
         except MalformedJson:
             raise error from None

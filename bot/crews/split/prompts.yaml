@@ -220,7 +220,7 @@ critic:
 
 # By the class that the answer is read as.
 answers:
-  Proposal: >-
+  SplitDraft: >-
     JSON and nothing else: {"issues":[{"key":"N0","repository":"…","title":"…","body":"…","skills":[],"needs":[],
     "quote":"…","lines":["T0"],"passages":[{"first":1,"last":9}],"is_manual":false}],
     "left_out":[{"line":"T0","why":"…","verdict":"done","files":["repository:path"]}],

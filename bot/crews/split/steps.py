@@ -1,6 +1,6 @@
 """Takes the steps of a split: those of the planner, of ecos's check, and of the critic.
 
-The planner has its tools for its first proposal only. Later tasks get what it looked up as data, so each takes one
+The planner has its tools for its first draft only. Later tasks get what it looked up as data, so each takes one
 call, and can be held to a JSON schema, which would forbid calling tools.
 """
 
@@ -18,29 +18,20 @@ from bot.crews.llm.errors import CrewAIError, PromptTooLong
 from bot.crews.model_client import ModelClient
 from bot.crews.port import Step
 from bot.crews.prompt_data import DATA_BLOCK_END, DATA_BLOCK_START
-from bot.crews.proposal import (
-    CODE_LOOKUPS,
-    MAX_PROPOSED_ISSUES,
-    FileQuestion,
-    LookupKind,
-    LookupQuestion,
-    Proposal,
-    Revision,
-)
 from bot.crews.serialization import MalformedJson, parse_dataclass
 from bot.crews.split.due_steps import (
     Review,
     SplitRole,
     build_step_name,
     dump_prompt_json,
-    find_last_proposal,
+    find_last_draft,
     find_next_role,
 )
 from bot.crews.split.excerpts import generate_shorter_briefs
 from bot.crews.split.planner_task import (
     PROMPTS,
     describe_plan,
-    describe_wish,
+    describe_plan_feedback,
     get_answer_fields,
     is_short_request,
     list_answer_fields,
@@ -48,8 +39,17 @@ from bot.crews.split.planner_task import (
     parse_planner_answer,
     render_answer_form,
     render_instructions,
-    render_wish_instructions,
+    render_plan_feedback_instructions,
     wrap_in_data_block,
+)
+from bot.crews.split_draft import (
+    CODE_LOOKUPS,
+    MAX_PROPOSED_ISSUES,
+    FileQuestion,
+    LookupKind,
+    LookupQuestion,
+    Revision,
+    SplitDraft,
 )
 from bot.crews.worker import messages
 from bot.text.mentions import count_possible_mentions
@@ -135,29 +135,29 @@ class _SplitRun:
         if self.brief.reads_code:
             room = self.client.context // 3  # in code points: about a tenth of the context
             self.comments = await self.ask(LookupQuestion(LookupKind.COMMENTS, str(room)))
-            wish = self.brief.wish.words if self.brief.wish else ""
-            if count_possible_mentions(f"{self.brief.title} {self.brief.text} {wish}"):
+            feedback = self.brief.wish.words if self.brief.wish else ""
+            if count_possible_mentions(f"{self.brief.title} {self.brief.text} {feedback}"):
                 self.named_items = await self.ask(LookupQuestion(LookupKind.NAMED_ITEMS, str(room)))
         # This renders many prompts, which would hold up webhooks.
         await asyncio.to_thread(self._fit_brief_to_context)
 
     async def run_planner(self) -> None:
-        """Have the planner make its first proposal, or revise the last one after a review, and record the step."""
+        """Have the planner make its first draft, or revise the last one after a review, and record the step."""
         if self.done:
             review = parse_dataclass(Review, self.done[-1].answer)
-            task_data = {"proposal": get_answer_fields(self._find_last_proposal()), "review": review}
-            proposal = await self._propose_without_tools(PROMPTS["revision"], task_data)
+            task_data = {"proposal": get_answer_fields(self._find_last_draft()), "review": review}
+            split_draft = await self._propose_without_tools(PROMPTS["revision"], task_data)
         else:
-            proposal = await self._propose_with_tools()
+            split_draft = await self._propose_with_tools()
         lines_read = None if self.shown == self.brief else len(self.shown.theory)
-        self._record_step(SplitRole.PLANNER, replace(proposal, lines_read=lines_read))
+        self._record_step(SplitRole.PLANNER, replace(split_draft, lines_read=lines_read))
 
     async def run_check(self) -> None:
-        """Have the bot check the last proposal, and record its problems as a step.
+        """Have the bot check the last draft, and record its problems as a step.
 
-        If the bot cannot check the proposal now, it does so after the run.
+        If the bot cannot check the draft now, it does so after the run.
         """
-        answer = await self.ask(LookupQuestion(LookupKind.CHECK, dump_prompt_json(find_last_proposal(self.done))))
+        answer = await self.ask(LookupQuestion(LookupKind.CHECK, dump_prompt_json(find_last_draft(self.done))))
         try:
             review = parse_dataclass(Review, answer)
         except MalformedJson:
@@ -165,8 +165,8 @@ class _SplitRun:
         self._record_step(SplitRole.CHECK, review)
 
     async def run_critic(self) -> None:
-        """Have the critic review the last proposal, and record the step."""
-        task_data = {"proposal": get_answer_fields(self._find_last_proposal())}
+        """Have the critic review the last draft, and record the step."""
+        task_data = {"proposal": get_answer_fields(self._find_last_draft())}
         review = await self._ask_for_valid_answer(SplitRole.CRITIC, partial(parse_model_answer, Review), "", task_data)
         self._record_step(SplitRole.CRITIC, review)
 
@@ -225,25 +225,25 @@ class _SplitRun:
     def _compute_max_issues(self) -> int:
         return min(MAX_PROPOSED_ISSUES, max(1, self.client.model.answer_tokens // TOKENS_PER_ISSUE))
 
-    def _find_last_proposal(self) -> Proposal | None:
-        """Return the planner's last proposal, or else the one that a wish revises."""
-        wish = self.brief.wish
-        return find_last_proposal(self.done) or (wish.earlier if wish else None)
+    def _find_last_draft(self) -> SplitDraft | None:
+        """Return the planner's last draft, or else the one that feedback revises."""
+        feedback = self.brief.wish
+        return find_last_draft(self.done) or (feedback.earlier if feedback else None)
 
     def _choose_answer_type(self, role: SplitRole) -> type:
         """Return the type of answer that ``role`` is asked for now."""
         if role is SplitRole.CRITIC:
             return Review
-        return Revision if self._find_last_proposal() else Proposal
+        return Revision if self._find_last_draft() else SplitDraft
 
-    def _parse_planner_answer(self, text: str) -> Proposal:
-        return parse_planner_answer(text, self._find_last_proposal())
+    def _parse_planner_answer(self, text: str) -> SplitDraft:
+        return parse_planner_answer(text, self._find_last_draft())
 
-    async def _propose_without_tools(self, instruction: str, task_data: dict[str, Any]) -> Proposal:
+    async def _propose_without_tools(self, instruction: str, task_data: dict[str, Any]) -> SplitDraft:
         return await self._ask_for_valid_answer(SplitRole.PLANNER, self._parse_planner_answer, instruction, task_data)
 
-    async def _propose_with_tools(self) -> Proposal:
-        """Have the planner research with its tools, and return its first proposal.
+    async def _propose_with_tools(self) -> SplitDraft:
+        """Have the planner research with its tools, and return its first draft.
 
         If the prompt proves too long, the research starts again with a shorter excerpt of the plan.
         """
@@ -279,7 +279,7 @@ class _SplitRun:
         """Run the agent of ``role`` without tools, with a JSON schema and a guardrail, and return its parsed answer."""
         description = await asyncio.to_thread(self._render_task_with_lookups, role, instruction, task_data)
         kind = self._choose_answer_type(role)
-        fields = list_answer_fields(kind, for_wish=bool(self.brief.issues_at_work))
+        fields = list_answer_fields(kind, for_plan_feedback=bool(self.brief.issues_at_work))
         form = AnswerForm(build_answer_schema(kind.__name__, fields), parse_answer, MAX_ANSWER_RETRIES)
         return await self.runner.ask_for_answer(self._build_task(role, description), form)
 
@@ -300,24 +300,24 @@ class _SplitRun:
             blocks += ["The maintainers' comments:", wrap_in_data_block(self.comments)]
         if self.named_items != "[]":
             blocks += [PROMPTS["named_items"], wrap_in_data_block(self.named_items)]
-        blocks += self._describe_wish(role)
+        blocks += self._describe_plan_feedback(role)
         if lookup_results:
             blocks += ["What the planner looked up:", wrap_in_data_block("\n".join(lookup_results))]
         blocks += [instruction, wrap_in_data_block(dump_prompt_json(task_data)) if task_data else ""]
         return "\n\n".join(filter(None, blocks))
 
-    def _describe_wish(self, role: SplitRole) -> list[str]:
+    def _describe_plan_feedback(self, role: SplitRole) -> list[str]:
         """Return the paragraphs of a prompt about what a person wrote after ``/ecos split``.
 
-        In the planner's first task they also contain the proposal to revise.
+        In the planner's first task they also contain the draft to revise.
         """
-        wish = self.brief.wish
-        if wish is None:
+        feedback = self.brief.wish
+        if feedback is None:
             return []
-        data = describe_wish(wish)
-        if wish.earlier and not self.done:
-            data["proposal"] = get_answer_fields(self._find_last_proposal())
-        return [render_wish_instructions(role, wish), wrap_in_data_block(dump_prompt_json(data))]
+        data = describe_plan_feedback(feedback)
+        if feedback.earlier and not self.done:
+            data["proposal"] = get_answer_fields(self._find_last_draft())
+        return [render_plan_feedback_instructions(role, feedback), wrap_in_data_block(dump_prompt_json(data))]
 
     def _record_step(self, role: SplitRole, answer: object) -> None:
         self.done.append(Step(build_step_name(role, self.done), dump_prompt_json(answer), self.client.take_step_cost()))

@@ -158,7 +158,7 @@ class Failures:
 
 
 class HomeActions(TypedDict):
-    """What one viewer can start, stop or mend now. It is not cached."""
+    """What one viewer can start, stop or fix now. It is not cached."""
 
     first_steps: FirstSteps
     plan_files: PlanFileList

@@ -26,23 +26,23 @@ from bot.features.agents.tools.answering import MAX_ANSWER_LENGTH
 from bot.features.oversight.review.data import NamedItem, RevertRow
 from bot.features.oversight.review.reverts import describe_reverts
 from bot.features.pulls.merging.request.repair_advice import may_offer_repair
-from bot.github.own.attribution import OTHER_ECOS_ACCOUNT, STAND_IN_SLUG
+from bot.github.own.attribution import OTHER_ECOS_ACCOUNT, PLACEHOLDER_SLUG
 from bot.github.own.seal import find_seal
-from bot.record.observed import STAND_IN_USER_ID
+from bot.record.observed import PLACEHOLDER_USER_ID
 from bot.record.snapshots import Actor
 from bot.record.text import read_span
 from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import ClaimStage, find_closing_pull
+from bot.state.feature_tables.plan_feedback import list_early_feedback
 from bot.state.feature_tables.repair_causes import find_issue_for_repair, list_open_repair_requests
 from bot.state.feature_tables.repairs import get_right_to_ask, is_persons_pull
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
-from bot.state.feature_tables.wishes import list_early_remarks
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.markdown.strip import strip_markdown
 from bot.work.plan import is_finished_plan
 from bot.work.reasons import WorkStatus
-from bot.work.repairs import takes_early_remarks
+from bot.work.repairs import takes_early_feedback
 from bot.work.runnable import is_plan, list_issues_to_request
 from bot.work.status import is_open_issue_in_served_repo
 from bot.work.texts import render_reason
@@ -137,9 +137,9 @@ async def _show_issue(viewer: Viewer, request: Request) -> IssuePage:
         "may_stop": is_requested and may_triage,
         "may_remark": may_triage
         and standing.status is WorkStatus.IN_PROGRESS
-        and takes_early_remarks(item, audience.state),
+        and takes_early_feedback(item, audience.state),
         # A remark may come from the terminal, or from a thread that the issue's readers cannot see.
-        "remarks": _read_early_remarks(viewer, item) if may_triage else [],
+        "remarks": _read_early_feedback(viewer, item) if may_triage else [],
         "longest": MAX_ANSWER_LENGTH,
         "question": await describe_open_question(viewer, item),
         "pull_request": await _describe_pull(viewer, item),
@@ -148,9 +148,9 @@ async def _show_issue(viewer: Viewer, request: Request) -> IssuePage:
     }
 
 
-def _read_early_remarks(viewer: Viewer, item: IssueId) -> list[str]:
+def _read_early_feedback(viewer: Viewer, item: IssueId) -> list[str]:
     audience = viewer.audience
-    texts = (read_span(wish.words, audience.words) for wish in list_early_remarks(item, audience.state))
+    texts = (read_span(feedback.words, audience.words) for feedback in list_early_feedback(item, audience.state))
     return [reveal_hidden_characters(text) for text in texts if text]
 
 
@@ -195,7 +195,7 @@ def _name_author(author: Actor) -> str | None:
     """
     if author.id == OTHER_ECOS_ACCOUNT["id"]:
         return None
-    return STAND_IN_SLUG if author.id == STAND_IN_USER_ID else author.login
+    return PLACEHOLDER_SLUG if author.id == PLACEHOLDER_USER_ID else author.login
 
 
 async def _needs_approval(viewer: Viewer, item: IssueId, parts: BotParts) -> bool:
@@ -231,13 +231,13 @@ def _list_own_change_requests(viewer: Viewer, pull: IssueId) -> list[str]:
 
     Other people's requests are left out, since they may have been written in hidden threads.
     """
-    wishes = []
+    plan_feedback = []
     for request in list_open_repair_requests(pull, viewer.audience.state):
-        wish = request.wish
-        is_own = wish and viewer.user and wish.by.login == viewer.user.login
-        if wish and is_own and (text := viewer.audience.words(wish.words.text)):
-            wishes.append(text[wish.words.start : wish.words.end])
-    return wishes
+        feedback = request.wish
+        is_own = feedback and viewer.user and feedback.by.login == viewer.user.login
+        if feedback and is_own and (text := viewer.audience.words(feedback.words.text)):
+            plan_feedback.append(text[feedback.words.start : feedback.words.end])
+    return plan_feedback
 
 
 _ISSUE_ROUTE = "/issues/{owner}/{repo}/{number:int}"

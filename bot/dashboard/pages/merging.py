@@ -11,8 +11,8 @@ from bot.basics.vocabulary import FOREVER, IssueId, Permission
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import Forbidden, Page, Request, Viewer
 from bot.dashboard.plan_stage import build_stage_card
+from bot.dashboard.review.feedback.showing import UnsentCount, count_unsent_feedback
 from bot.dashboard.review.proofs import list_readable_pin_repos, select_readable_repos
-from bot.dashboard.review.remarks.showing import UnsentCount, count_unsent_remarks
 from bot.dashboard.runs.rows import UsageRow
 from bot.dashboard.translation import message
 from bot.features.agents.reverts.reverted_work import has_work_to_revert
@@ -107,7 +107,7 @@ async def _show_merge(viewer: Viewer, request: Request) -> MergePage:
         may_write = all([await viewer.has_permission(Permission.WRITE, pull.repo) for pull in listing.pulls])
     reviewed = request.query.get("reviewed")
     unreviewed = [row for row in described.pulls if reviewed is not None and row.head not in reviewed.split(",")]
-    unsent = count_unsent_remarks(viewer, request.parts, (item, *listing.pulls))
+    unsent = count_unsent_feedback(viewer, request.parts, (item, *listing.pulls))
     summary = described.summary
     can_close = summary is not None and summary.can_close
     has_running_step = any(step.state is MergeStepState.RUNNING for row in described.request for step in row.steps)

@@ -10,10 +10,10 @@ from bot.dashboard.review.branches import DIFF_TIMEOUT_SECONDS, fill_commit_row
 from bot.dashboard.review.changes import MAX_FETCHED_PULLS, BranchChanges, DiffFetcher, FileChanges
 from bot.dashboard.review.diff_builder import DiffBuilder
 from bot.dashboard.review.diff_data import Diff
+from bot.dashboard.review.feedback.rows import Remarking
+from bot.dashboard.review.feedback.showing import describe_feedback
 from bot.dashboard.review.new_changes import fetch_new_changes
 from bot.dashboard.review.page import load_review, may_fetch_code
-from bot.dashboard.review.remarks.rows import Remarking
-from bot.dashboard.review.remarks.showing import describe_remarks
 from bot.dashboard.review.rows import CommitRow, find_named_item
 from bot.dashboard.submitting import find_item_by_path
 from bot.dashboard.translation import message
@@ -80,7 +80,7 @@ async def _show_diff(viewer: Viewer, request: Request) -> _DiffPage:
         if not changes.files:
             raise NotFound
     diff = await builder.add_lines(link, branch, changes, is_one_file=is_one_file)
-    remarking = await describe_remarks(viewer, request, plan, [pull])
+    remarking = await describe_feedback(viewer, request, plan, [pull])
     shown = _PullDiff(item=row.item, diff=diff)
     return _DiffPage(item=review.item, pull_requests=[shown], remarking=remarking, is_one_file=is_one_file)
 
@@ -127,7 +127,7 @@ async def _show_new_changes(viewer: Viewer, request: Request) -> _DiffPage:
 
     with suppress(TimeoutError):
         await wait_for(add_diffs(), DIFF_TIMEOUT_SECONDS)
-    remarking = await describe_remarks(viewer, request, plan, [*shown])
+    remarking = await describe_feedback(viewer, request, plan, [*shown])
     gone = tuple(
         viewer.describe_item(pull) for pull in seen_heads if pull not in rows and pull in viewer.audience.state.items
     )

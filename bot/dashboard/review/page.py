@@ -10,6 +10,8 @@ from bot.dashboard.page import BotParts, Page, Request, Viewer
 from bot.dashboard.questions import describe_open_question
 from bot.dashboard.review.branches import add_branches
 from bot.dashboard.review.changes import DiffFetcher
+from bot.dashboard.review.feedback.rows import Remarking
+from bot.dashboard.review.feedback.showing import describe_feedback
 from bot.dashboard.review.outlook import try_fetch_listing
 from bot.dashboard.review.overview import Overview, build_overview
 from bot.dashboard.review.proofs import (
@@ -19,8 +21,6 @@ from bot.dashboard.review.proofs import (
     list_readable_pin_repos,
     may_read_code,
 )
-from bot.dashboard.review.remarks.rows import Remarking
-from bot.dashboard.review.remarks.showing import describe_remarks
 from bot.dashboard.review.rows import PullRow, UnchangedRow, build_pull_row, find_named_item
 from bot.dashboard.review.sections import list_page_sections
 from bot.dashboard.review.story import StoryTeller
@@ -39,7 +39,7 @@ from bot.features.pulls.merging.findings.listing import (
     foresee_scope,
     list_warnings,
 )
-from bot.features.pulls.merging.pins.rehearsal_texts import (
+from bot.features.pulls.merging.pins.pin_test_install_texts import (
     PinReader,
 )
 from bot.features.pulls.merging.predicting.prediction import predict_from_state
@@ -98,7 +98,7 @@ async def _show_review(viewer: Viewer, request: Request) -> ReviewPage:
     fetches = [(row, pull) for pull, row in rows.items() if row.may_read_code]
     _, remarking = await asyncio.gather(
         add_branches(fetches, plan, viewer, request),
-        describe_remarks(viewer, request, plan, [pull for _, pull in fetches]),
+        describe_feedback(viewer, request, plan, [pull for _, pull in fetches]),
     )
     listing, _ = judged or (None, None)
     teller = StoryTeller(viewer, request.parts, listing.comments if listing else None)

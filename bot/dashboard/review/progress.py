@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 
 from bot.basics.vocabulary import IssueId
 from bot.dashboard.page import BotParts, Request, Viewer
-from bot.dashboard.review.remarks.unsent import save_typed_remarks
+from bot.dashboard.review.feedback.unsent import save_typed_feedback
 from bot.dashboard.review.store import NoteKind, NoteStore
 from bot.dashboard.submitting import PageOutdated, find_item_by_path
 
@@ -78,7 +78,7 @@ class ViewerProgress:
 async def handle_viewed(viewer: Viewer, request: Request) -> None:
     """Set or clear a file's mark. The button is named ``viewed`` or ``unviewed``, with the value ``PLAN@MARK``."""
     if "review" in request.form:
-        await save_typed_remarks(viewer, request)
+        await save_typed_feedback(viewer, request)
     form = request.form
     plan, mark = _parse_item_and_hash(form.get("viewed") or form.get("unviewed", ""), viewer)
     ViewerProgress(request.parts, viewer, plan).set_mark(mark, viewed="viewed" in form)
@@ -87,7 +87,7 @@ async def handle_viewed(viewer: Viewer, request: Request) -> None:
 async def handle_read(viewer: Viewer, request: Request) -> str:
     """Mark the new changes as read, and lead to the review. The button's value is ``PLAN PULL@HEAD …``."""
     if "review" in request.form:
-        await save_typed_remarks(viewer, request)
+        await save_typed_feedback(viewer, request)
     plan_path, *pulls = request.form.get("read", "").split(" ", MAX_HEADS)
     progress = ViewerProgress(request.parts, viewer, find_item_by_path(viewer, plan_path))
     heads = dict(_parse_item_and_hash(pull, viewer) for pull in pulls)

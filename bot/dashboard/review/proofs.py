@@ -10,11 +10,11 @@ from bot.dashboard.review.rows import PullRow
 from bot.features.agents.runs.plan_review.report import PlanReviewReport
 from bot.features.oversight.review.builder import describe_warnings
 from bot.features.oversight.review.data import ReviewWarning
-from bot.features.pulls.merging.pins.rehearsal_texts import (
+from bot.features.pulls.merging.pins.pin_test_install_texts import (
     list_pin_repos,
 )
+from bot.findings.detail import FindingDetail
 from bot.findings.finding import Finding
-from bot.findings.remark import Remark
 from bot.findings.wording import WordedVerdict
 from bot.record.proof import clean_proof, clean_record
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS
@@ -50,10 +50,10 @@ def fit_proofs(row: PullRow) -> None:
     """Take what the viewer may not see out of ``row``, and reveal the hidden characters in the rest."""
     for issue in row.issues:
         issue.verdict = _fit_verdict(issue.verdict, row)
-        issue.copy_facts = _fit_remarks(issue.copy_facts, row)
+        issue.copy_facts = _fit_details(issue.copy_facts, row)
     row.verdict = row.verdict and _fit_verdict(row.verdict, row)
     for pushed in row.list_pushed_commits():
-        pushed.remarks = [*_fit_remarks(pushed.remarks, row)]
+        pushed.remarks = [*_fit_details(pushed.remarks, row)]
         proof = pushed.proof if row.may_read_code else None
         if proof and proof.review and not row.may_merge:
             proof = replace(proof, review=replace(proof.review, dollars=None))
@@ -72,11 +72,11 @@ async def fit_plan_review(review: PlanReviewReport, plan: IssueId, viewer: Viewe
 
 
 def _fit_verdict(verdict: WordedVerdict, row: PullRow) -> WordedVerdict:
-    reasons = (replace(reason, details=_fit_remarks(reason.details, row)) for reason in verdict.reasons)
+    reasons = (replace(reason, details=_fit_details(reason.details, row)) for reason in verdict.reasons)
     return replace(verdict, reasons=tuple(reasons))
 
 
-def _fit_remarks(remarks: Iterable[Remark], row: PullRow) -> tuple[Remark, ...]:
+def _fit_details(details: Iterable[FindingDetail], row: PullRow) -> tuple[FindingDetail, ...]:
     if not row.may_read_code:
         return ()
-    return tuple(clean_record(remark, reveal_hidden_characters) for remark in remarks)
+    return tuple(clean_record(detail, reveal_hidden_characters) for detail in details)

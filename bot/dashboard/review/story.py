@@ -3,7 +3,7 @@
 import re
 from urllib.parse import quote
 
-from bot.api.remarks import strip_repair_command
+from bot.api.feedback import strip_repair_command
 from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, Permission, TextId
 from bot.dashboard.hidden_characters import reveal_hidden_characters
@@ -17,7 +17,7 @@ from bot.features.oversight.review.issue_review import read_text
 from bot.features.pulls.merging.comments.report import CommentReport
 from bot.findings.kinds import FindingKind
 from bot.github.own.seal import find_seal
-from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
+from bot.record.clients import FEEDBACK_REASONS, AgentAttemptEnding
 from bot.record.comment import build_comment_anchor
 from bot.record.proof import CriterionAnswer
 from bot.record.text import Span
@@ -133,7 +133,7 @@ class StoryTeller:
         )
 
     async def _describe_reply(self, attempt: AgentAttempt, issue: IssueId, pull: IssueId) -> ReplyRow:
-        remarks = [trigger for trigger in attempt.triggers if trigger.reason in REMARK_REASONS]
+        remarks = [trigger for trigger in attempt.triggers if trigger.reason in FEEDBACK_REASONS]
         state = self._viewer.audience.state
         pushed_commits = (pushed for pushed in PUSHED_COMMITS.of(state).get(issue, ()) if pushed.pull == pull)
         return ReplyRow(
@@ -166,7 +166,7 @@ class StoryTeller:
     async def _describe_requests(self, triggers: list[RepairTrigger], pull: IssueId) -> list[RequestRow]:
         rows = []
         for trigger in triggers:
-            # A wish may come from the terminal, or from a repository that the pull request's readers cannot see.
+            # Feedback may come from the terminal, or from a repository that the pull request's readers cannot see.
             is_withheld = trigger.wish is not None and not (
                 await self._viewer.has_permission(Permission.TRIAGE, pull.repo)
             )

@@ -5,14 +5,14 @@ from bot.dashboard.page import BotParts, Request, Viewer
 from bot.dashboard.submitting import authorize_form_item, raise_if_refused, submit_for_decision
 from bot.features.oversight.review.data import NamedItem
 from bot.features.oversight.review.issue_review import name_item
-from bot.orchestrator.inputs.adoption import find_proposal_issue, is_adopted
+from bot.orchestrator.inputs.adoption import find_adoption_issue, is_adopted
 from bot.record.inbound import DashboardCommandSubmitted
 from bot.state.feature_tables.adoption import find_adoption_stop
 
 
 def find_plan_to_adopt(viewer: Viewer, parts: BotParts) -> NamedItem | None:
     """Return for an operator the plan whose comment proposes the adoption, if there is one."""
-    plan = find_proposal_issue(parts.state) if viewer.operates else None
+    plan = find_adoption_issue(parts.state) if viewer.operates else None
     if plan is None or plan not in viewer.audience.state.items:
         return None
     return name_item(plan, viewer.audience)

@@ -1,4 +1,4 @@
-"""Decides which of the buttons Track, Split, Run and Revert an issue offers, and records the choice of a joint run."""
+"""Decides which of the buttons Track, Split, Run and Revert an issue offers, and records the choice of a shared run."""
 
 from typing import TypedDict
 
@@ -19,7 +19,7 @@ from bot.features.plans.drafts.table import OPEN_DRAFTS, DraftProgress, compute_
 from bot.messaging.access import RepositoryAccess
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.draft import DraftPurpose
-from bot.state.feature_tables.joint_runs import get_stored_together_choice
+from bot.state.feature_tables.shared_runs import get_stored_together_choice
 from bot.system.tasks import wait_for
 from bot.work.plan import is_finished_plan
 from bot.work.runnable import is_plan

@@ -48,7 +48,7 @@ SPLIT_REFUSAL_TEXTS = {
     ),
 }
 """What the Split button says if a file is refused."""
-_PRACTICE_REFUSAL_TEXTS = {
+_SANDBOX_REFUSAL_TEXTS = {
     FileRefusalReason.NEEDS_MODEL: message(
         "This file lists no tasks, and a plan in prose needs a language model. "
         "Set ECOS_LLM before you start the practice, or write the tasks as a checklist."
@@ -64,9 +64,9 @@ class PlanFileRow(PlanFileLink):
     """The URL of the confirmation page, if the viewer may split the file."""
 
 
-def adapt_refusal_to_practice(text: str, reason: FileRefusalReason, viewer: Viewer) -> str:
+def adapt_refusal_to_sandbox(text: str, reason: FileRefusalReason, viewer: Viewer) -> str:
     """Return ``text``, or the words for ``reason`` that a practice has in its place."""
-    return _PRACTICE_REFUSAL_TEXTS.get(reason, text) if viewer.audience.state.is_practice else text
+    return _SANDBOX_REFUSAL_TEXTS.get(reason, text) if viewer.audience.state.is_practice else text
 
 
 def list_visible_files(viewer: Viewer) -> list[tuple[RepoId, str]]:

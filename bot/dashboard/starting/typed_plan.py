@@ -14,7 +14,7 @@ from bot.basics.errors import Outage, UserMistake
 from bot.dashboard.page import BotParts, Forbidden, FormPage, Request, Viewer
 from bot.dashboard.starting.command_forms import handle_command_buttons, save_edited_commands
 from bot.dashboard.starting.command_rows import restore_edited_commands
-from bot.dashboard.starting.plan_files import SPLIT_REFUSAL_TEXTS, adapt_refusal_to_practice
+from bot.dashboard.starting.plan_files import SPLIT_REFUSAL_TEXTS, adapt_refusal_to_sandbox
 from bot.dashboard.starting.preflight import PreflightCard, describe_preflight
 from bot.dashboard.translation import message
 from bot.features.agents.plan_files.arguments import TypedPlan, TypedPlanPreview
@@ -23,8 +23,8 @@ from bot.features.agents.plan_files.refusal import FileRefusalReason, FileRefuse
 from bot.features.agents.plan_files.service.starting import start_without_plan
 from bot.features.agents.plan_files.service.typed import prepare_typed_plan
 from bot.features.agents.plan_files.service.writing import REQUIRED_PERMISSION, write_master_issue
-from bot.features.agents.proposals.names import can_file_issues
 from bot.features.agents.split.choice.words import join_repository_names, split_repository_names
+from bot.features.agents.split_drafts.names import can_file_issues
 from bot.features.plans.drafts.table import list_open_drafts
 from bot.github.writes.marker import hash_text
 from bot.record.draft import DraftPurpose
@@ -105,7 +105,7 @@ async def handle_typed_plan(viewer: Viewer, request: Request) -> str | FormPage:
             return await _preview_or_split(viewer, request, typed)
     except FileRefused as refusal:
         text = _REFUSAL_TEXTS.get(refusal.reason, _NOT_WRITTEN_TEXT)
-        error = adapt_refusal_to_practice(text, refusal.reason, viewer)
+        error = adapt_refusal_to_sandbox(text, refusal.reason, viewer)
         status = 403 if refusal.reason is FileRefusalReason.NO_RIGHT else 400
         return _show_box(viewer, typed, status=status, error=error, subject=refusal.subject)
     except UserMistake as mistake:

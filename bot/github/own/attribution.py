@@ -18,13 +18,13 @@ from bot.github.own.write_keys import WriteKeyBuilder, build_edit_key, parse_pul
 from bot.github.own.writer_mark import WRITER_MARK_PREFIX, read_writer_mark, remove_writer_mark
 from bot.github.thumbs import GitHubReaction
 from bot.github.writes.marker import blank_counted_commands_mark
-from bot.record.observed import OTHER_STAND_IN_USER_ID, STAND_IN_USER_ID
+from bot.record.observed import OTHER_PLACEHOLDER_USER_ID, PLACEHOLDER_USER_ID
 from bot.text.section import strip_sections
 
-STAND_IN_SLUG = "ecos"
-STAND_IN_ACCOUNT = {"id": STAND_IN_USER_ID, "login": f"{STAND_IN_SLUG}[bot]", "type": "Bot"}
+PLACEHOLDER_SLUG = "ecos"
+PLACEHOLDER_ACCOUNT = {"id": PLACEHOLDER_USER_ID, "login": f"{PLACEHOLDER_SLUG}[bot]", "type": "Bot"}
 """The made-up bot account of this ecos when it writes with a user's token."""
-OTHER_ECOS_ACCOUNT = STAND_IN_ACCOUNT | {"id": OTHER_STAND_IN_USER_ID}
+OTHER_ECOS_ACCOUNT = PLACEHOLDER_ACCOUNT | {"id": OTHER_PLACEHOLDER_USER_ID}
 """The made-up account of every other ecos that writes with a user's token."""
 INITIAL_LABEL_DELAY_MS = 2_000
 """The milliseconds by which GitHub may date the labels of a new issue after the issue itself."""
@@ -273,8 +273,8 @@ class AuthorRewriter:
         """Return the account to show for ecos: the App's once an App has taken over, and otherwise the made-up one."""
         app = self.authorship.state().app
         if self.user is not None or app is None or app.is_accountless_scan:
-            return STAND_IN_ACCOUNT
-        return STAND_IN_ACCOUNT | {"id": app.user, "login": f"{app.slug}[bot]"}
+            return PLACEHOLDER_ACCOUNT
+        return PLACEHOLDER_ACCOUNT | {"id": app.user, "login": f"{app.slug}[bot]"}
 
 
 def parse_observed_text(json_object: object) -> ObservedText | None:

@@ -42,8 +42,8 @@ def answer_prompt(example: Example, prompt: str) -> None:
 def _propose_issues(example: Example, prompt: str) -> dict[str, object]:
     """Return the example's issues for its sentence, and for any other plan one issue in each repository."""
     if prompt.startswith("# Your task: answer a wish"):
-        return _answer_wish(prompt)
-    if '{"changed":' in prompt:  # A script cannot revise its proposal.
+        return _answer_plan_feedback(prompt)
+    if '{"changed":' in prompt:  # A script cannot revise its draft.
         return {"changed": [], "removed": [], "left_out": []}
     data, _ = json.JSONDecoder().raw_decode(prompt, prompt.index('{\n "plan"'))
     title = data["plan"]["title"]
@@ -67,8 +67,8 @@ def _propose_issues(example: Example, prompt: str) -> dict[str, object]:
     return {"issues": keyed, "left_out": []}
 
 
-def _answer_wish(prompt: str) -> dict[str, object]:
-    """Send a wish to each issue of its plan."""
+def _answer_plan_feedback(prompt: str) -> dict[str, object]:
+    """Send feedback to each issue of its plan."""
     data, _ = json.JSONDecoder().raw_decode(prompt, prompt.index('{\n "wish"'))
     concerned = [issue["item"] for issue in data["issues_at_work"]]
     reply = "A script cannot tell which issues this concerns, so all get it."

@@ -52,7 +52,7 @@ class GuidedPlan:
         self._variables["XDG_STATE_HOME"] = str(lab.folder / "state")
 
     async def propose(self) -> None:
-        """Give the sentence to ``ecos split``, and wait for the agent's proposal. Raises Outage."""
+        """Give the sentence to ``ecos split``, and wait for the agent's draft. Raises Outage."""
         lab = self.lab
         token = get_operator_token_path(lab.folder).read_text("utf-8").strip()
         operator = lab.stage.client(token)
@@ -65,7 +65,7 @@ class GuidedPlan:
             raise Outage(f"the demo's sentence could not be split: {output}")
         self._plan = next(issue.at for issue in lab.stage.world.store.issues.values() if issue.title == sentence)
 
-    def find_proposal(self) -> DraftId | None:
+    def find_draft(self) -> DraftId | None:
         """Return the id of the split that waits for approval, if there is one."""
         state = self.lab.stage.run.bot.state
         return next(iter(list_open_drafts(self._plan, state, DraftPurpose.SPLIT)), None)

@@ -121,7 +121,7 @@ async def load(stage: DemoRun, acts: Sequence[StoryAct]) -> GuidedPlan | None:
     stage.clock.run()
     if guided:
         await guided.propose()
-        proposal = guided.find_proposal()
+        proposal = guided.find_draft()
         page = f"/drafts/{proposal}" if proposal else "/"
         start = [replace(START, address=f"{stage.run.dashboard}/sign-in?next={page}")]
     world.tour = Tour((*start, plan, gate, draft, dashboard))

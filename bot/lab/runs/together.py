@@ -17,7 +17,7 @@ from bot.lab.sandbox.model.commits import tip
 from bot.lab.sandbox.model.records import Issue
 from bot.lab.sandbox.shapes.pull import branch_of
 from bot.record.clients import AgentAttemptEnding
-from bot.state.feature_tables.pull_tests import list_stand_ins
+from bot.state.feature_tables.pull_tests import list_unmerged_libraries
 from bot.state.feature_tables.repair_causes import list_flaw_names
 
 SCRIPTED = (
@@ -142,7 +142,7 @@ class Together:
 
     def _check_stand_in(self, pull: Issue) -> None:
         library_pull = self._get_pull(self._library)
-        stand_ins = list_stand_ins(pull.at, branch_of(pull).head, self.lab.stage.run.bot.state)
+        stand_ins = list_unmerged_libraries(pull.at, branch_of(pull).head, self.lab.stage.run.bot.state)
         if any(library_pull.at in stand_in.pulls for stand_in in stand_ins):
             self.tell(
                 f"{self._name(pull)} has passed its tests with {self._name(library_pull)} standing in for its pin."

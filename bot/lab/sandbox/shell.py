@@ -29,11 +29,11 @@ from starlette.types import ASGIApp, Message, Receive, Scope, Send
 from uvicorn.protocols.http.httptools_impl import HttpToolsProtocol
 
 from bot.basics.vocabulary import Instant
-from bot.config.research import STAND_INS_PATH
+from bot.config.research import FAKES_PATH
 from bot.lab.sandbox import control, log_storage
 from bot.lab.sandbox.journal import as_json
 from bot.lab.sandbox.model.records import Links
-from bot.lab.sandbox.papers.stand_ins import StandIns
+from bot.lab.sandbox.papers.fakes import FakePaperServices
 from bot.lab.sandbox.web import breaking, oauth, registering, site
 from bot.lab.sandbox.web.pages import HERE
 from bot.lab.sandbox.wire import Answered, NoAnswer, Request, Response, Webhook
@@ -114,7 +114,7 @@ class Sandbox:
     delivered: Callable[[Webhook, int], None] = lambda hook, status: None
     silence: float = 10.0
     delivery_timeout: float = 10.0
-    papers: StandIns = field(default_factory=StandIns)
+    papers: FakePaperServices = field(default_factory=FakePaperServices)
     git: Callable[[HttpRequest], Awaitable[HttpResponse]] | None = None
 
     @property
@@ -257,7 +257,7 @@ def _application(sandbox: Sandbox) -> Starlette:
         Route("/_sandbox/hook", sandbox.set_hook, methods=["PUT"]),
         Route("/_sandbox/idle", sandbox.tell_idle),
         Mount("/_sandbox", app=_Plain(sandbox, control.respond, "/_sandbox")),
-        Mount(STAND_INS_PATH, app=_Plain(sandbox, sandbox.stand_in, STAND_INS_PATH)),
+        Mount(FAKES_PATH, app=_Plain(sandbox, sandbox.stand_in, FAKES_PATH)),
         Route(log_storage.PATH, _Plain(sandbox, sandbox.serve_log, "")),
         Route("/break", _Plain(sandbox, sandbox.breaking, "")),
         *(Route(path, _Plain(sandbox, registering.respond, "")) for path in registering.PATHS),

@@ -171,9 +171,9 @@ class Nemesis:
         self._cut = True
         timeline, timeout = self._world.timeline, self._world.options.timeout
         self._world.network.cut(ways)
-        timeline.after(self._soon(timeout if left > 1 else 4 * timeout), self._mend, ways, left - 1)
+        timeline.after(self._soon(timeout if left > 1 else 4 * timeout), self._fix, ways, left - 1)
 
-    def _mend(self, ways: frozenset[Way], flaps: int) -> None:
+    def _fix(self, ways: frozenset[Way], flaps: int) -> None:
         """``flaps``: how often it will be cut again."""
         if not self._calm:  # afterwards, cuts are those of the run
             self._world.network.cut(())

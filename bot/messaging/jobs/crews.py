@@ -14,9 +14,9 @@ from bot.basics.record import Record
 from bot.basics.vocabulary import DraftId
 from bot.crews import due_steps, serialization
 from bot.crews.port import CrewRequest, Crews, Finished, Step
-from bot.crews.proposal import LookupQuestion
 from bot.crews.run_budget import NO_LIMIT_THRESHOLD_MICROS
 from bot.crews.settings import ModelSettings
+from bot.crews.split_draft import LookupQuestion
 from bot.messaging.bus import queue
 from bot.messaging.jobs.dispatcher import JobDispatcher
 from bot.messaging.jobs.worker import JobPerformer, ProgressCallback

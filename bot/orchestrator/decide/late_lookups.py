@@ -31,7 +31,7 @@ from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Origin
 from bot.record.observed import (
     LATE_COMMAND_AGE,
-    OTHER_STAND_IN_USER_ID,
+    OTHER_PLACEHOLDER_USER_ID,
     Change,
     CommandsReadLate,
     EarlierCommandOutcome,
@@ -236,7 +236,7 @@ class _ItemHistoryReader(Record):
 
     async def list_replies(self) -> list[str]:
         """Return the bodies of the later comments that this or any other installation of ecos wrote."""
-        writers = self.asked.app.user, OTHER_STAND_IN_USER_ID
+        writers = self.asked.app.user, OTHER_PLACEHOLDER_USER_ID
         comments = await self._list_later_comments()
         return [comment.body or "" for comment in comments if comment.user and comment.user.id in writers]
 

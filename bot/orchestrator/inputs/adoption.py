@@ -45,7 +45,7 @@ def is_adopted_in_policy(owner: str, state: State) -> bool:
     )
 
 
-def find_proposal_issue(state: State) -> IssueId | None:
+def find_adoption_issue(state: State) -> IssueId | None:
     """Return the issue on which ecos shows what it would do if it were adopted, or None.
 
     This is the first master issue in a repository where ecos is installed and was never adopted.

@@ -43,7 +43,7 @@ from bot.record.inbound import (
     Webhook,
 )
 from bot.record.link import Origin
-from bot.record.observed import OTHER_STAND_IN_USER_ID, AppIdentitySeen
+from bot.record.observed import OTHER_PLACEHOLDER_USER_ID, AppIdentitySeen
 from bot.record.snapshots import LISTED_EDIT_DELIVERY
 from bot.state.feature_tables.agents import is_registered_bot, is_unregistered_bot
 from bot.state.feature_tables.approvals import list_bot_editors
@@ -422,7 +422,7 @@ def _extract_comment_text(inbound: CommentWritten, state: State, own_user: UserI
     statement = state.statements.get(origin)
     is_deleted = statement is not None and statement.written_at == DELETED_TEXT_TIME
     # Another installation edits its comments under the user's name.
-    if is_deleted or own_user in (comment.author.id, writer.id) or comment.author.id == OTHER_STAND_IN_USER_ID:
+    if is_deleted or own_user in (comment.author.id, writer.id) or comment.author.id == OTHER_PLACEHOLDER_USER_ID:
         return ()
     listed = inbound.source.delivery == LISTED_EDIT_DELIVERY and not have_commands_run(origin, state)
     bot_editors = list_bot_editors(origin.item, comment.created_at, state) if inbound.edited else []

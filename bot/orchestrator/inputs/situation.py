@@ -9,7 +9,7 @@ from msgspec import field
 
 from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Index, Instant, ItemKind, Permission, RepoId, TextId, UserId
-from bot.commands.added_lines import drop_items_listed_before, find_added_commands, find_reworded_remarks
+from bot.commands.added_lines import drop_items_listed_before, find_added_commands, find_reworded_feedback
 from bot.commands.command import CommandMistake
 from bot.commands.parser import ParsedLine
 from bot.orchestrator.inputs import edit_conflict
@@ -317,7 +317,7 @@ def _find_added_commands(
     added_commands = drop_items_listed_before(commands_of_new_lines, old_commands)
     old_keys = {placed.key for placed in old_commands}
     if not incoming.has_other_author:
-        added_commands += find_reworded_remarks(parsed.placed, old_commands)
+        added_commands += find_reworded_feedback(parsed.placed, old_commands)
     commands = tuple(
         placed if placed in added_commands else replace(placed, command=_build_not_added_mistake(placed))
         for placed in parsed.placed

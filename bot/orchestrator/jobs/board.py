@@ -66,7 +66,7 @@ class _LastTry(Record):
 class _Connection(Struct):
     taker: Taker
     last_tries: dict[tuple[str, str], _LastTry]
-    """They end with the connection, since a person who starts a runner again may have mended what it lacked."""
+    """They end with the connection, since a person who starts a runner again may have fixed what it lacked."""
     absent_checks: int = 0
 
 
@@ -86,7 +86,7 @@ class JobBoard:
         """Makes the runner in the bot's own process ask for jobs, if there is one."""
         self.collect_live_facts: Callable[[], object] = lambda: None
         """Returns what the service of the runners knows beyond the log. Workers call ``get_live_facts`` for it."""
-        self.proposal_checker: object = None
+        self.draft_checker: object = None
         """The service through which the preflight's worker has runners check their machines."""
         self.posted: list[PostedJob[Any]] = []
         self.leases: dict[str, Lease] = {}

@@ -7,7 +7,7 @@ from bot.basics.record import Record
 from bot.basics.vocabulary import DAY, HOUR, Duration
 from bot.crews import settings
 from bot.github.writes.task import WriteTimeouts
-from bot.record.draft import PROPOSAL_EXPIRY, ModelUsage
+from bot.record.draft import DRAFT_EXPIRY, ModelUsage
 
 
 class PollingSettings(Record):
@@ -81,7 +81,7 @@ class ReplicaLimits(Record):
     """How often a proposal is polled for reactions."""
     redraft: Duration = Duration(60_000)
     """The delay between a change of a section's facts and its new draft, so that a burst leads to one draft."""
-    expiry: Duration = PROPOSAL_EXPIRY
+    expiry: Duration = DRAFT_EXPIRY
     """How long a proposal waits for an answer."""
     run: ModelUsage = settings.DEFAULT_RUN_BUDGET
     """The model budget of one draft."""

@@ -17,7 +17,7 @@ from bot.record.link import Link, Origin
 from bot.state.cycles import ItemPath, find_cycle_through_link
 from bot.state.feature_tables.branches import list_base_pulls
 from bot.state.feature_tables.drops import is_reverted
-from bot.state.feature_tables.pull_tests import list_stand_ins
+from bot.state.feature_tables.pull_tests import list_unmerged_libraries
 from bot.state.feature_tables.waivers import WAIVERS, Waiver
 from bot.state.model import Proof
 from bot.work.closing import IssueClosingOutcome, determine_how_pull_closes_issues
@@ -138,7 +138,7 @@ def build_dependency_report(
         closed=tuple(issue for issue, closer in closers if closer is IssueClosingOutcome.ECOS),
         circle=_find_dependency_cycle(item, unmet, audience),
         waiver=waiver,
-        may_have_old_pin=bool(list_stand_ins(item, state.head_commits.get(item, ""), state)),
+        may_have_old_pin=bool(list_unmerged_libraries(item, state.head_commits.get(item, ""), state)),
     )
 
 

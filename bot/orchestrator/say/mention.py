@@ -4,8 +4,8 @@ from bot.basics.vocabulary import OPERATOR, IssueId, Visibility
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import PLAN_APPROVERS
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.joint_runs import JOINT_RUNS
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
+from bot.state.feature_tables.shared_runs import SHARED_RUNS
 from bot.state.model import State
 from bot.text.templates import Markdown
 from bot.work.pulls import list_issues_worked_on
@@ -54,5 +54,5 @@ def _list_related_items(item: IssueId, work: WorkModel) -> list[IssueId]:
 def _list_starters(item: IssueId, state: State) -> list[Actor]:
     """List who has approved the split of ``item`` itself, or has asked to run it."""
     approver = PLAN_APPROVERS.of(state).get(item)
-    requests = (RUN_REQUESTS.of(state).get(item), JOINT_RUNS.of(state).get(item))
+    requests = (RUN_REQUESTS.of(state).get(item), SHARED_RUNS.of(state).get(item))
     return [*filter(None, [approver]), *(request.by for request in requests if request)]

@@ -11,8 +11,8 @@ from pathlib import Path
 from msgspec.structs import astuple
 
 from bot.github.writes.marker import hash_text
-from bot.record.looks import COPY_PROFILE
 from bot.record.merge_tests import RepositoryPattern
+from bot.record.previews import COPY_PROFILE
 from bot.record.reverts import REVERT_PROFILE
 from bot.runner.agents.profile_keys import (
     RepositorySteps,

@@ -11,7 +11,7 @@ from bot.basics.errors import Misconfigured
 from bot.config.document import read_document
 from bot.config.values import quote_for_error
 from bot.config.variables import AGENT_VARIABLE, DEMO_CONFIG_VARIABLE, NO_AGENT, REVIEWER_VARIABLE
-from bot.record.looks import COPY_PROFILE
+from bot.record.previews import COPY_PROFILE
 from bot.record.reverts import REVERT_PROFILE
 from bot.runner.agents.fence.choices import BubblewrapChoices, read_choices
 from bot.runner.agents.profile import SHIPPED_PROFILES_FILE, AgentLaunchProfile

@@ -7,7 +7,7 @@ from functools import partial
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import Language
-from bot.record.clients import FAILURES_OF_WORK, REMARK_REASONS, AgentAttemptEnding
+from bot.record.clients import FAILURES_OF_WORK, FEEDBACK_REASONS, AgentAttemptEnding
 from bot.record.proof import clean_record
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.output import SUMMARY_END_MARKER
@@ -136,7 +136,7 @@ class AgentStage:
             if self._spec.repair_number and workspace.get_intent(self._spec.repair_number).title:
                 await self._claim.ensure_still_valid()
                 words = f"{words}\n\n{await apply_lone_title(self._parts, self._spec, workspace, context)}".strip()
-            if words and await self._has_left_remarks_unchanged(workspace):
+            if words and await self._has_left_feedback_unchanged(workspace):
                 return await self._accept_reply(workspace, context, agent_exit, words)
         question = await find_question(words, self._spec, workspace, has_finished=has_finished)
         return _ASKED if question and await self._ask_person(workspace, question) else None
@@ -168,14 +168,14 @@ class AgentStage:
             detail = f"{agent_exit.detail}, so the work may not fit the edited issue or the new remark"
             return AttemptResult(AgentAttemptEnding.CRASHED, detail)
         if changes.edited and self._parts.profile.test_commands_for(self._spec.repository):
-            await self._claim.ensure_still_valid()  # After an edit or a remark, the tests would be in vain.
+            await self._claim.ensure_still_valid()  # After an edit or feedback, the tests would be in vain.
         result = await self._judge.judge_work(workspace, context, changes, may_merge=has_finished)
         if result.ending not in _ENDINGS_THAT_NEED_A_CHANGE:
             return result
         if agent_exit.kind == "crashed":
             detail = f"{agent_exit.detail}, and {result.detail}"
             return result._replace(ending=AgentAttemptEnding.CRASHED, detail=detail)
-        if is_idle and self._has_remarks and not self._summary.read_text(self._spec.repair_number):
+        if is_idle and self._has_feedback and not self._summary.read_text(self._spec.repair_number):
             # Plain output has what tools printed, so it is never posted. The next prompt has this detail.
             result = result._replace(detail=f"{result.detail}, and no answer was in the summary's file or marks")
         return await self._give_up(workspace, result) if must_ask else result
@@ -193,9 +193,9 @@ class AgentStage:
 
     async def _return_shelved_work(self, workspace: Workspace, words: str) -> AttemptResult | None:
         """Return a result if the next attempt must look at what the agent has left in a stash or on another branch."""
-        if QUESTION_PREFIX in words and not self._has_remarks:
+        if QUESTION_PREFIX in words and not self._has_feedback:
             return None  # The agent that gets the answer may still bring it back.
-        # The last attempt uses up the return too, so that it costs no later remark a start.
+        # The last attempt uses up the return too, so that it costs no later feedback a start.
         if not await workspace.take_return_of_shelved_work(self._spec.repair_number) or self._is_last_attempt:
             return None
         await self._claim.ensure_still_valid()
@@ -230,12 +230,12 @@ class AgentStage:
         return self._summary.file.is_file() or SUMMARY_END_MARKER in agent_exit.output
 
     @property
-    def _has_remarks(self) -> bool:
-        return not REMARK_REASONS.isdisjoint(self._spec.needs_repair)
+    def _has_feedback(self) -> bool:
+        return not FEEDBACK_REASONS.isdisjoint(self._spec.needs_repair)
 
-    async def _has_left_remarks_unchanged(self, workspace: Workspace) -> bool:
-        """Return whether this repair is for somebody's remark, and has nothing of an agent to publish."""
-        if not self._has_remarks:
+    async def _has_left_feedback_unchanged(self, workspace: Workspace) -> bool:
+        """Return whether this repair is for somebody's feedback, and has nothing of an agent to publish."""
+        if not self._has_feedback:
             return False
         changes = await workspace.collect_changes()
         return not (changes.edited or changes.problems)
@@ -264,7 +264,7 @@ class AgentStage:
         """End the attempt of an agent that has replied. A merge of a newer base is published, as it may be the wish."""
         if workspace.merges_base:
             return await self._judge.judge_work(workspace, context, passed_before=True)
-        if self._spec.is_persons_pull:  # Words mend no test.
+        if self._spec.is_persons_pull:  # Words fix no test.
             surroundings = await self._tester.place_surroundings(workspace)
             if failure := await self._tester.find_failure_of_persons_work(workspace, surroundings):
                 return failure

@@ -11,7 +11,7 @@ class PlanBranchLock:
 
     An attempt holds it while it tests and pushes, but not during a review. If it has conflicts, it holds it from
     before its agent starts and through the review, since any commit that joined meanwhile could conflict again.
-    Outside a joint run it does nothing.
+    Outside a shared run it does nothing.
     """
 
     def __init__(self, claim: AttemptClaim) -> None:
@@ -22,12 +22,12 @@ class PlanBranchLock:
 
     async def acquire(self, workspace: Workspace) -> bool:
         """Wait for the lock unless it is held, and return whether this call took it. The claim is renewed meanwhile."""
-        joint = self._claim.spec.joint
-        if joint is None or self._is_held:
+        shared = self._claim.spec.joint
+        if shared is None or self._is_held:
             return False
         activity = self._claim.activity
         self._claim.activity = "waiting"
-        await self._stack.enter_async_context(workspace.lock_plan_branch(joint.branch))
+        await self._stack.enter_async_context(workspace.lock_plan_branch(shared.branch))
         self._is_held = True
         self._claim.activity = activity
         return True

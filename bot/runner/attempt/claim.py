@@ -40,7 +40,7 @@ The rest of the time is needed for a last heartbeat and for ending the agent.
 """
 GIVE_BACK_INTERVAL_SECONDS = 15
 """The pause between two tries to give back an attempt whose end the bot cannot record."""
-_MENDING = "mending"
+_FIXING = "mending"
 
 
 def _compute_earlier_usage(spec: runs.AttemptSpec, saved: SavedAttempt) -> tuple[float, float | None]:
@@ -132,8 +132,8 @@ class AttemptClaim:
         allowance = self.progress.most_dollars
         if self.dollars_spent is not None or not allowance:
             return None
-        if self.activity == _MENDING:
-            return (self._dollars_before or 0) + self._estimate_cost_of_mend()
+        if self.activity == _FIXING:
+            return (self._dollars_before or 0) + self._estimate_cost_of_fix()
         return self._dollars_before + allowance if self._dollars_before else None
 
     @property
@@ -269,7 +269,7 @@ class AttemptClaim:
             self._heartbeat_requested.clear()
             if self._deferred_stop and self._parts.limit_gate.is_holding_writes:
                 self.stop(*self._deferred_stop)
-            if self.stage == "agent" or self.activity == _MENDING:
+            if self.stage == "agent" or self.activity == _FIXING:
                 with suppress(OSError):  # the next stage reports it
                     self._save_progress()
             sent_at = time.monotonic()
@@ -361,7 +361,7 @@ class AttemptClaim:
         self.activity = activity
         self._save_progress()
 
-    def begin_mending(self, launch_spec: LaunchSpec) -> LaunchSpec:
+    def begin_fix(self, launch_spec: LaunchSpec) -> LaunchSpec:
         """Count the agent's next run on top of its first, and return ``launch_spec`` with the time and money left.
 
         The stage is ``judge``, so that a limit or a restart ends only this run, and the tested work is published.
@@ -372,24 +372,24 @@ class AttemptClaim:
         self.probe_progress.alive = 0
         self.probe_progress.dollars = None
         self.progress = ProgramProgress(self._on_agent_started)
-        self.begin_stage("judge", _MENDING)
+        self.begin_stage("judge", _FIXING)
         minutes = None if self._seconds_left is None else self._seconds_left / 60
         return replace(launch_spec, minutes=minutes, dollars=self._dollars_left)
 
-    def end_mending(self) -> None:
-        """Take the estimate for the cost of a mend that has reported none."""
-        if self._has_agent_started and self.progress.dollars is None and (estimate := self._estimate_cost_of_mend()):
+    def end_fix(self) -> None:
+        """Take the estimate for the cost of a fix that has reported none."""
+        if self._has_agent_started and self.progress.dollars is None and (estimate := self._estimate_cost_of_fix()):
             self.progress.dollars = estimate
             detail = f"The mend of {self.spec.item} reported no cost, so ecos assumes ${estimate:.2f}"
             self.report_event(RunnerEvent(event="notice", detail=detail))
         self.begin_stage("judge", "testing")
 
-    def _estimate_cost_of_mend(self) -> float:
+    def _estimate_cost_of_fix(self) -> float:
         return estimate_cost(self.progress, self._seconds_before, self._dollars_before or 0)
 
     def _save_progress(self) -> None:
         dollars = None if self.stage == "agent" and not self._has_agent_started else self.dollars_spent
-        if dollars is None and self.activity == _MENDING:
+        if dollars is None and self.activity == _FIXING:
             dollars = self._estimated_dollars
         saved = replace(self._files.read_saved_attempt(), token=self.spec.token, stage=self.stage)
         self._files.save_attempt(replace(saved, seconds=self.seconds_used, dollars=dollars))

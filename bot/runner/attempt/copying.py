@@ -5,7 +5,7 @@ from copy import replace
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import Language
 from bot.record.clients import AgentAttemptEnding
-from bot.record.looks import CopyState, CopyTask
+from bot.record.previews import CopyState, CopyTask
 from bot.runner.attempt.claim import AttemptClaim
 from bot.runner.attempt.question import post_question
 from bot.runner.copies.consent import may_overwrite

@@ -296,7 +296,7 @@ class AttemptExecutor:
         if self._script and self._parts.profile.is_built_in:  # It starts no program. The tests have their own set-up.
             return await self._script.run(workspace, None, await context)
         set_up = await self._tester.set_up_workspace(workspace, surroundings)
-        # Any other failure is the work's, which the agent can mend.
+        # Any other failure is the work's, which the agent can fix.
         if set_up.result and set_up.result.ending in NOT_STARTED_ENDINGS:
             return set_up.result
         if self._script:
@@ -366,7 +366,7 @@ class AttemptExecutor:
         if conflicts and await self._branch_lock.acquire(workspace):
             conflicts = await workspace.prepare()
         await self._parts.renew_publish_rules(self.spec, workspace)
-        await self._check_joint_pull_not_rejected(workspace)
+        await self._check_shared_pull_not_rejected(workspace)
         if workspace.set_aside_location:
             subject = f"Unpublished work on {self.spec.item}"
             detail = describe_kept_work(subject, workspace.set_aside_location, self._parts.environment)
@@ -378,7 +378,7 @@ class AttemptExecutor:
             )
         return conflicts
 
-    async def _check_joint_pull_not_rejected(self, workspace: Workspace) -> None:
+    async def _check_shared_pull_not_rejected(self, workspace: Workspace) -> None:
         """Raise PullClosed if a person has closed the plan's pull request since the bot saw it open.
 
         The workspace is then on the next round's branch, which must wait for that person's answer.

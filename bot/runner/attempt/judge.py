@@ -12,7 +12,7 @@ from bot.runner.attempt.kept_workflows import keep_workflows
 from bot.runner.attempt.pin_repair import try_repaired_pins
 from bot.runner.attempt.question import post_question
 from bot.runner.attempt.refusals import Refusals
-from bot.runner.attempt.reviewing.mending import MendingChance
+from bot.runner.attempt.reviewing.fix_chance import FixChance
 from bot.runner.attempt.reviewing.reviewer import MAX_REVIEWS, WorkReviewer
 from bot.runner.attempt.work_tests import PassedWork, WorkTester
 from bot.runner.folder import Stage
@@ -43,10 +43,10 @@ MAX_PUSH_TRIES = 3
 """How often the work is tested and a push is tried while people keep changing the branch."""
 LONG_PUSH_SECONDS = 60
 """After a longer push the machine may have slept, so the issue is checked again before its pull request is opened."""
-MAX_JOINT_PUSH_TRIES = 20
+MAX_SHARED_PUSH_TRIES = 20
 """How often the work is tested and a push is tried on a plan's branch, to which other machines push too."""
-MENDING_TRIES = 2
-"""The further tries for the author's chance to mend: one for its mend, and one for the work from before it."""
+FIX_TRIES = 2
+"""The further tries for the author's chance to fix: one for its fix, and one for the work from before it."""
 
 
 class WorkJudge:
@@ -62,12 +62,12 @@ class WorkJudge:
         self._spec = claim.spec
         self._files = parts.folder.get_issue_files(claim.spec.item)
         self._reviewer = WorkReviewer(parts, claim, branch_lock)
-        self._mending_chance = MendingChance(parts, claim, tester)
+        self._fix_chance = FixChance(parts, claim, tester)
 
     async def clean_up_interrupted_review(self, workspace: Workspace) -> None:
-        """End the reviewer, or take back the half-done mend, that a stopped or killed runner has left."""
+        """End the reviewer, or take back the half-done fix, that a stopped or killed runner has left."""
         await self._reviewer.end_leftover_processes(workspace)
-        await self._mending_chance.take_back_if_interrupted(workspace)
+        await self._fix_chance.take_back_if_interrupted(workspace)
 
     async def judge_work(
         self,
@@ -87,11 +87,11 @@ class WorkJudge:
         self._claim.begin_stage(stage, "testing")
         if collected:
             self._branch_lock.note_end_of_agent()
-        tries = MAX_JOINT_PUSH_TRIES if self._spec.joint else MAX_PUSH_TRIES
+        tries = MAX_SHARED_PUSH_TRIES if self._spec.joint else MAX_PUSH_TRIES
         if self._parts.profile.reviewer_profile:
             tries = max(tries, MAX_REVIEWS + 1)  # The last try needs no review, in which the branch could move again.
         try:
-            while tries + self._mending_chance.count * MENDING_TRIES > 0:
+            while tries + self._fix_chance.count * FIX_TRIES > 0:
                 tries -= 1
                 await self._branch_lock.acquire(workspace)
                 self._claim.begin_stage(stage, "testing")
@@ -123,7 +123,7 @@ class WorkJudge:
     ) -> AttemptResult | None:
         """Check, test and publish ``changes`` once, and return the result.
 
-        Return None if the work was mended or carried over to a newer tip of the branch, and must be judged again.
+        Return None if the work was fixed or carried over to a newer tip of the branch, and must be judged again.
         """
         spec = self._spec
         self._claim.unpublished_work_path = str(workspace.path) if changes.edited or changes.problems else ""
@@ -178,8 +178,8 @@ class WorkJudge:
         commit = "" if needs_only_tests else await workspace.build_commit(changes, message, trailer)
         passed = await self._test_commit(workspace, commit or changes.commit, surroundings, is_built=bool(commit))
         if isinstance(passed, AttemptResult):
-            return None if await self._mending_chance.take_back(workspace, passed.detail) else passed
-        self._mending_chance.keep_mend()
+            return None if await self._fix_chance.take_back(workspace, passed.detail) else passed
+        self._fix_chance.keep_fix()
         if needs_only_tests:
             return AttemptResult(
                 AgentAttemptEnding.PULL_REQUEST,
@@ -190,9 +190,9 @@ class WorkJudge:
         review = await self._reviewer.review_commit(workspace, changes, context, commit=commit, passed=passed)
         own_commit = commit or workspace.published_commit
         files = await self._tester.check_files(workspace, own_commit) if own_commit else None
-        if changes.edited and (complaints := await self._mending_chance.find_due_complaints(review, files)):
+        if changes.edited and (complaints := await self._fix_chance.find_due_complaints(review, files)):
             await self._branch_lock.release()
-            await self._mending_chance.run(workspace, surroundings, context, complaints)
+            await self._fix_chance.run(workspace, surroundings, context, complaints)
             return None
         if await self._branch_lock.acquire(workspace):  # Other work may have joined during the review.
             self._claim.begin_stage("push", "pushing")
@@ -211,7 +211,7 @@ class WorkJudge:
             paths_given_lf=saved.paths_given_lf if self._parts.profile.makes_copies else (),
             unpublished=unpublished,
             review=review,
-            files=files and self._mending_chance.add_answer(files),
+            files=files and self._fix_chance.add_answer(files),
             merged_onto=workspace.head_commit if is_clean_merge else "",
             parent=workspace.head_commit if commit else "",
             diff_digest=await workspace.read_diff_digest(own_commit),
@@ -294,7 +294,7 @@ class WorkJudge:
     ) -> PullRequest | None:
         """Push ``commit``, which is empty if GitHub has the work, and open or update the pull request.
 
-        Return None if the branch has changed on GitHub or a refused mend was taken back: tests are due again.
+        Return None if the branch has changed on GitHub or a refused fix was taken back: tests are due again.
         """
         self._claim.is_publishing = True  # From here on, stop() lets the push finish.
         checked_at = time.time()
@@ -302,7 +302,7 @@ class WorkJudge:
         try:
             is_pushed = await workspace.publish(changes, commit)
         except ContentRefused as refusal:
-            if not await self._mending_chance.take_back_refused(workspace, str(refusal)):
+            if not await self._fix_chance.take_back_refused(workspace, str(refusal)):
                 raise
             is_pushed = False
         if not is_pushed:

@@ -5,7 +5,7 @@ from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.libraries.siblings import SiblingsUnavailable
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
-from bot.runner.pins.rehearsal import PinRehearsalRun, RehearsalFailed, RehearsalInterrupted
+from bot.runner.pins.pin_test_install import PinTestInstallFailed, PinTestInstallInterrupted, PinTestInstallRun
 from bot.runner.result import AttemptResult
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.judging import CommitJudge
@@ -27,10 +27,10 @@ async def try_repaired_pins(
     files = parts.folder.get_issue_files(spec.item)
     judge = CommitJudge(CommitTester(parts, files, files.log), target, surroundings)
     try:
-        await PinRehearsalRun(judge).try_all_moves()
-    except RehearsalInterrupted as error:
+        await PinTestInstallRun(judge).try_all_moves()
+    except PinTestInstallInterrupted as error:
         raise SiblingsUnavailable(str(error)) from None
-    except RehearsalFailed as failure:
+    except PinTestInstallFailed as failure:
         advice = _ADVICE.format(packages=", ".join(row.pin.package for row in surroundings.stand_ins))
         detail = "the project fails once its pins have moved"
         output = f"{failure.evidence}\n\n{advice}"

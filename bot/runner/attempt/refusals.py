@@ -4,7 +4,7 @@ from collections.abc import Iterable
 
 from bot.basics.vocabulary import Language
 from bot.findings.of_commits import get_refused_calls
-from bot.record.clients import REMARK_REASONS
+from bot.record.clients import FEEDBACK_REASONS
 from bot.runner.agents.log import add_to_log
 from bot.runner.agents.output import MAX_REFUSED_CALLS, READERS_BY_FORMAT
 from bot.runner.git.workspace import Workspace
@@ -64,7 +64,7 @@ class Refusals:
         """
         spec = self._spec
         published = get_refused_calls([row for row in spec.judged_commits if row.issue == spec.number])
-        is_made_up = is_edited and not REMARK_REASONS.isdisjoint(spec.needs_repair)
+        is_made_up = is_edited and not FEEDBACK_REASONS.isdisjoint(spec.needs_repair)
         calls = _join_calls(() if is_made_up else published, self.calls)
         return None if calls == published else calls
 

@@ -9,7 +9,7 @@ from contextlib import suppress
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import IssueRef, Language
 from bot.github.own.agent_mark import render_agent_mark
-from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
+from bot.record.clients import FEEDBACK_REASONS, AgentAttemptEnding
 from bot.runner.agents import supervise
 from bot.runner.agents.supervised_program import ProgramEnding
 from bot.runner.attempt.claim import AttemptClaim
@@ -134,7 +134,7 @@ class ScriptStage:
         spec = self._spec
         self._files.update_attempt(text_digest="")
         if not workspace.merges_base:
-            if not REMARK_REASONS.isdisjoint(spec.needs_repair):
+            if not FEEDBACK_REASONS.isdisjoint(spec.needs_repair):
                 self._files.update_attempt(reply=str(self._say.script_same()))
                 return AttemptResult(AgentAttemptEnding.REPLIED, "the script gives the same result as before")
             if not _FAILED_CHECK_REASONS.isdisjoint(spec.needs_repair):

@@ -1,4 +1,4 @@
-"""Checks the files that the commit of an attempt changes, and whether those that were broken earlier are mended."""
+"""Checks the files that the commit of an attempt changes, and whether those that were broken earlier are fixed."""
 
 from bot.basics.record import replace
 from bot.record.proof import MAX_PROOF_ROWS, FileCheck
@@ -13,7 +13,7 @@ from bot.runner_api.runs import AttemptSpec
 async def check_work_files(parts: RunnerParts, spec: AttemptSpec, target: CheckoutTarget) -> FileCheck:
     """Return the check of the commit ``target``, with the faults that remain of its issue. Raises Outage, OSError."""
     git = parts.workspaces.get_clone(target.base.remote).git
-    if spec.is_persons_pull:  # Its repair is to mend what the person has broken too.
+    if spec.is_persons_pull:  # Its repair is to fix what the person has broken too.
         return await _check_whole_branch(git, target)
     starts = await StartFinder(parts.workspaces, target).find_starts(target.commit)
     # A merge with conflicts has two starts, and what either had broken is not the agent's doing.
@@ -22,7 +22,7 @@ async def check_work_files(parts: RunnerParts, spec: AttemptSpec, target: Checko
     earlier = get_earlier_check(spec)
     if not (earlier and earlier.broken):
         return own
-    return add_remaining_faults(own, earlier, await _check_whole_branch(git, target), is_joint=bool(spec.joint))
+    return add_remaining_faults(own, earlier, await _check_whole_branch(git, target), is_shared=bool(spec.joint))
 
 
 async def _check_whole_branch(git: Git, target: CheckoutTarget) -> FileCheck:
@@ -36,15 +36,15 @@ def get_earlier_check(spec: AttemptSpec) -> FileCheck | None:
     return next(filter(None, checks), None)
 
 
-def add_remaining_faults(own: FileCheck, earlier: FileCheck, of_branch: FileCheck, *, is_joint: bool) -> FileCheck:
+def add_remaining_faults(own: FileCheck, earlier: FileCheck, of_branch: FileCheck, *, is_shared: bool) -> FileCheck:
     """Return ``own`` with those faults of the whole branch that belong to the issue whose last check is ``earlier``."""
     paths = {file.path for file in earlier.broken}
-    remaining = [file for file in of_branch.broken if file.path in paths or not is_joint]
+    remaining = [file for file in of_branch.broken if file.path in paths or not is_shared]
     broken = [*dict.fromkeys((*own.broken, *remaining))]
     return replace(
         own,
         broken=tuple(broken[:MAX_PROOF_ROWS]),
-        broken_count=max(len(broken), own.broken_count, 0 if is_joint else of_branch.broken_count),
+        broken_count=max(len(broken), own.broken_count, 0 if is_shared else of_branch.broken_count),
         agent_reason=earlier.agent_reason if remaining else "",
     )
 

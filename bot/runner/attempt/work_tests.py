@@ -216,7 +216,7 @@ class WorkTester:
         return self.build_target(workspace, tip)
 
     async def _prepare_branch_tip(self, workspace: Workspace, surroundings: Surroundings) -> Baseline | None:
-        """Return the branch's tip as a baseline, so that what earlier commits have mended stays mended."""
+        """Return the branch's tip as a baseline, so that what earlier commits have fixed stays fixed."""
         tip = self._find_branch_tip(workspace)
         return Baseline(self._commit_tester, tip, surroundings, f"{tip.branch} before this work") if tip else None
 
@@ -264,7 +264,7 @@ class WorkTester:
     async def _describe_pass(self, judgement: Judgement, extra_runs: ExtraRuns) -> PassedWork:
         """Return the result of acceptable work, together with what the earlier tests say."""
         only_in_workspace = extra_runs.workspace_spec is not None
-        # On a plan's branch, what earlier issues have mended is not this one's merit.
+        # On a plan's branch, what earlier issues have fixed is not this one's merit.
         tip = self._find_branch_tip(extra_runs.workspace) if self._spec.joint and not self._spec.repair_number else None
         start = None if only_in_workspace else await self._recall_start(extra_runs.workspace, tip)
         check = await self._check_earlier_tests(judgement.run, extra_runs)

@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from itertools import pairwise
 
-from bot.record.looks import CopyTask
+from bot.record.previews import CopyTask
 from bot.runner_api.agent_tools import QuestionEntry
 from bot.text.consent import agrees_to_overwrite
 

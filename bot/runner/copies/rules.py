@@ -7,7 +7,7 @@ import hashlib
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from bot.record.looks import CopySource, CopyState
+from bot.record.previews import CopySource, CopyState
 from bot.runner.copies.line_ends import CRLF, LF, convert_line_ends, digest_content, find_line_end
 from bot.runner.copies.paths import is_at_or_below, list_folders
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from posixpath import dirname
 
 from bot.basics.vocabulary import RepoName
-from bot.record.looks import CopySource
+from bot.record.previews import CopySource
 from bot.runner.copies.errors import CopyRefused, Obstacle, RefusalReason, SourceMissing, SourceTooLarge
 from bot.runner.copies.history import SourceHistory, find_new_path, read_history
 from bot.runner.copies.paths import is_at_or_below, is_safe_path, list_folders, tidy_path

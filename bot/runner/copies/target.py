@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterable
 from itertools import chain
 from pathlib import Path
 
-from bot.record.looks import CopyState
+from bot.record.previews import CopyState
 from bot.runner.copies.deletions import find_own_deletions
 from bot.runner.copies.errors import CopyRefused, NewCopyRefused, Obstacle, RefusalReason
 from bot.runner.copies.paths import REGULAR_MODES, find_obstacle, is_at_or_below, list_folders

@@ -15,7 +15,7 @@ from bot.runner_api.run_listing import List
 _MAX_WORKSPACES_PER_CLEANUP = 2_000
 _KEEP_BUILD_SECONDS = 7 * 24 * 3_600
 _KEEP_BUILD_WITHOUT_ROOM_SECONDS = 3_600
-"""A rehearsal that is still running needs the very archive that it has locked."""
+"""A test install that is still running needs the very archive that it has locked."""
 
 
 class FolderCleaner:

@@ -54,12 +54,12 @@ async def find_base_of_pull(
     return branches.base
 
 
-async def check_not_rejected(pulls: PullRequestClient, ref: IssueRef, joint_branch: str) -> None:
+async def check_not_rejected(pulls: PullRequestClient, ref: IssueRef, shared_branch: str) -> None:
     """Raise PullClosed if a person has closed the pull request of a plan's branch without merging it.
 
     This asks GitHub, since the bot may not have read the rejection yet.
     """
-    pull = await pulls.find_branch_pull(ref.repo, joint_branch)
+    pull = await pulls.find_branch_pull(ref.repo, shared_branch)
     if pull is not None and pull.state == "closed":
         raise PullClosed("the pull request of its plan was closed meanwhile")
 

@@ -19,7 +19,7 @@ _LINE_END_SETTINGS = (".gitattributes", ".editorconfig")
 async def tidy_commit(tree: WorkingTree, record: WorkspaceRecord, commit: str) -> str:
     """Return a commit like ``commit``, but without the changes that are not part of the work.
 
-    Those are litter, local files, nested repositories, submodules at a stand-in's commit, what the agent has
+    Those are litter, local files, nested repositories, submodules at an unmerged library's commit, what the agent has
     rewritten for itself, and changes of only the line ends that nobody has spoken of. ``record`` learns what was
     undone.
     """

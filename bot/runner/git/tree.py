@@ -328,7 +328,7 @@ class WorkingTree:
         self.ignore_paths(litter.values(), is_litter=True)
         files = []
         for path, is_untracked in is_new.items():
-            # Any other submodule may only be behind after a merge, or have a stand-in checked out.
+            # Any other submodule may only be behind after a merge, or have an unmerged library checked out.
             if path in self.moved_submodules or not (path in litter or self._is_nested_repository(path)):
                 files.append(path)
             elif path not in litter and is_untracked:

@@ -36,23 +36,23 @@ class WorkspaceStore:
         weakref.finalize(self, release_clones, self._lasting_leases)
 
     async def open_for_issue(
-        self, ref: IssueRef, title: str, branch: str | None = None, rules: PublishRules | None = None, joint: str = ""
+        self, ref: IssueRef, title: str, branch: str | None = None, rules: PublishRules | None = None, shared: str = ""
     ) -> Workspace:
         """Return the workspace of the issue ``ref``, without creating it yet. Raises Outage.
 
-        ``branch`` is the branch of the issue's pull request, if it has one. ``joint`` is the first name of
+        ``branch`` is the branch of the issue's pull request, if it has one. ``shared`` is the first name of
         the plan's branch, if the work joins one.
         """
         remote = await self.pulls.fetch_repository(ref.repo)
         own_branch = build_branch_name(ref.number, title)
-        target_branch = (joint or own_branch) if branch is None else branch
+        target_branch = (shared or own_branch) if branch is None else branch
         check_branch_name(remote.default_branch, ref)
         check_branch_name(remote.base_branch, ref)
         check_branch_name(target_branch, ref)
         if remote.is_base_or_default(target_branch):
             raise Outage(f"the branch of {ref} is the base or the default branch, which is never pushed")
         record = WorkspaceRecord(ref, remote, target_branch)
-        if joint:
+        if shared:
             record = WorkspaceRecord(ref, remote, own_branch, joint_branch=target_branch)
         return Workspace(
             self.get_clone(remote), self.pulls, record, rules or PublishRules(), is_repair=branch is not None

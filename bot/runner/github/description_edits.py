@@ -10,18 +10,18 @@ _MAX_DESCRIPTION_EDITS = 3
 """How often the runner tries an edit while others keep replacing the description."""
 
 
-async def edit_description(pulls: PullRequestClient, pull: IssueRef, mend: Callable[[str], str]) -> None:
-    """Apply ``mend`` to the description of ``pull``, and repeat until the edit has survived. Raises Outage.
+async def edit_description(pulls: PullRequestClient, pull: IssueRef, fix: Callable[[str], str]) -> None:
+    """Apply ``fix`` to the description of ``pull``, and repeat until the edit has survived. Raises Outage.
 
     The repetition is needed because GitHub has no conditional edit that fails if another edit came first.
     """
-    mended = None
+    fixed = None
     for _ in range(_MAX_DESCRIPTION_EDITS):
         description = await pulls.read_description(pull)
-        if description == mended:
+        if description == fixed:
             return
-        mended = mend(description)
-        if mended == description:
+        fixed = fix(description)
+        if fixed == description:
             return
-        await pulls.write_description(pull, mended, description)
+        await pulls.write_description(pull, fixed, description)
     raise Outage(f"the description of {pull} changes on GitHub all the time")

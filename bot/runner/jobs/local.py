@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from functools import partial
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
-from bot.record.looks import LOOK_KIND
+from bot.record.previews import PREVIEW_KIND
 from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
@@ -25,7 +25,7 @@ from bot.runner_api.preflight.jobs import BASE_TEST_KIND, PREFLIGHT_KIND
 from bot.runner_api.runs import MAX_OUTPUT_CHARS
 
 _CHECK_KINDS = (PREFLIGHT_KIND, BASE_TEST_KIND)
-MACHINE_KINDS = (*_CHECK_KINDS, LOOK_KIND)
+MACHINE_KINDS = (*_CHECK_KINDS, PREVIEW_KIND)
 
 
 @dataclass(slots=True, kw_only=True)
@@ -70,7 +70,7 @@ class LocalProfiles:
         loaded: dict[str, AgentLaunchProfile] = {}
         for name in [*dict.fromkeys((*chosen, *recorded))][: MAX_PROFILES_PER_RUNNER - len(profiles)]:
             own_jobs = [job for job in waiting if job.profile == name]
-            must_be_script = name not in recorded and all(job.kind == LOOK_KIND for job in own_jobs)
+            must_be_script = name not in recorded and all(job.kind == PREVIEW_KIND for job in own_jobs)
             try:
                 profile = await asyncio.to_thread(self._load_profile, name, must_be_script=must_be_script)
                 await self._find_account(profile)

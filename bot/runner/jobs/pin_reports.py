@@ -23,7 +23,7 @@ class PinReporter:
     async def report_pass(
         self, passed: PassedTests, moved: Sequence[PinTarget], kept: Sequence[KeptPin], stale_files: Sequence[str]
     ) -> bool:
-        """Report a result without stand-ins, and return whether the bot still wants it."""
+        """Report a result without unmerged libraries, and return whether the bot still wants it."""
         report = ReportPins(
             profile=self.session.parts.profile.name,
             pull_request=self.job.pull_request,

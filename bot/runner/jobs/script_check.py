@@ -6,11 +6,11 @@ from bot.runner.folder import IssueFiles
 from bot.runner.git.diff import read_diff_digest
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.jobs.head_merger import JobOutdated
-from bot.runner.looks.scratch_clone import clone_tip
-from bot.runner.looks.script_trial import ScriptTrials
-from bot.runner.looks.trial_tree import TrialFailed, TrialTree
 from bot.runner.parts import RunnerParts
-from bot.runner_api.looks import LookTarget
+from bot.runner.previews.scratch_clone import clone_tip
+from bot.runner.previews.script_trial import ScriptTrials
+from bot.runner.previews.trial_tree import TrialFailed, TrialTree
+from bot.runner_api.previews import PreviewTarget
 from bot.system.private_files import make_private_folder
 
 
@@ -20,7 +20,7 @@ async def is_result_outdated(parts: RunnerParts, base: BaseCommit, merged: str, 
     ``task`` is the text of the script's issue. Raises JobOutdated, CannotStart, Outage and OSError.
     """
     make_private_folder(files.scratch)
-    target = LookTarget(RepoId(base.remote.id), base.repository)
+    target = PreviewTarget(RepoId(base.remote.id), base.repository)
     async with clone_tip(parts, target, files.scratch / "script") as clone:
         if clone.commit != base.commit:
             raise JobOutdated

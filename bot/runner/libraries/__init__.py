@@ -1,4 +1,4 @@
-"""Gives a checkout the other repositories that its code needs: siblings, stand-ins and private dependencies.
+"""Gives a checkout the other repositories that its code needs: siblings, unmerged libraries and private dependencies.
 
 Start with ``surroundings.py``.
 """

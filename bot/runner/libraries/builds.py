@@ -19,12 +19,12 @@ from bot.runner.libraries.checkout import PlainCheckout, prepare_checkout
 from bot.runner.libraries.kept_builds import Archive, KeptBuild
 from bot.runner.libraries.set_up import run_set_up_command
 from bot.runner.libraries.siblings import Sibling
-from bot.runner.libraries.stand_ins import PinnedSibling, list_sibling_pins
 from bot.runner.libraries.surroundings import Surroundings
+from bot.runner.libraries.unmerged import PinnedSibling, list_sibling_pins
 from bot.runner.parts import RunnerParts
 from bot.toolchains.project_command import ProjectCommand, list_root_commands
 from bot.toolchains.table import TOOLCHAINS, add_link_to_setup
-from bot.toolchains.toolchain import Build, Link, LinkRequest, StandIn, Toolchain, locate_build
+from bot.toolchains.toolchain import Build, Link, LinkRequest, Toolchain, UnmergedLibrary, locate_build
 
 
 class BuildFailed(Exception):
@@ -56,7 +56,7 @@ class SiblingBuilder:
     surroundings: Surroundings
 
     async def provide_archives(self, launch_spec: LaunchSpec) -> dict[str, bytes]:
-        """Return the archive of each stand-in and local build, by its path from the working tree.
+        """Return the archive of each unmerged library and local build, by its path from the working tree.
 
         Raises BuildFailed, Outage, OSError and CannotStart.
         """
@@ -78,11 +78,12 @@ class SiblingBuilder:
         profile = self.parts.profile
         tree = launch_spec.workspace
         rows = await self._add_own_libraries(toolchain, wanted)
-        stand_ins = [
-            StandIn(row.pin, row.library, tree.with_name(row.sibling.name), row.sibling.commit) for row in rows.values()
+        unmerged_libraries = [
+            UnmergedLibrary(row.pin, row.library, tree.with_name(row.sibling.name), row.sibling.commit)
+            for row in rows.values()
         ]
         setup = profile.setup_commands_for(self.base.repository)
-        request = LinkRequest(tree, self.surroundings.files, list_root_commands(setup), stand_ins)
+        request = LinkRequest(tree, self.surroundings.files, list_root_commands(setup), unmerged_libraries)
         builds = toolchain.prepare_link(request).builds
         preparation = _list_preparation(toolchain, setup)
         conditions = list_build_conditions(launch_spec, self.base)

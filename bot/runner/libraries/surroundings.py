@@ -14,7 +14,7 @@ from bot.runner.github.remote import RemoteRepository
 from bot.runner.libraries.addresses import find_unreadable_dependency
 from bot.runner.libraries.private import GitDependencies, fetch_git_dependencies, serve_scratch_merge
 from bot.runner.libraries.siblings import Sibling, SiblingFetcher, SiblingsUnavailable
-from bot.runner.libraries.stand_ins import PinnedSibling, find_pinned_siblings, prepare_link
+from bot.runner.libraries.unmerged import PinnedSibling, find_pinned_siblings, prepare_link
 from bot.runner.parts import RunnerParts
 from bot.runner.prompts.siblings import SiblingNote
 from bot.runner_api.pins import PinnedPackage, SiblingCommit
@@ -24,7 +24,7 @@ from bot.toolchains.toolchain import ProjectFiles
 
 @dataclass(frozen=True, slots=True)
 class Surroundings:
-    """The siblings, stand-ins and git dependencies of one commit."""
+    """The siblings, unmerged libraries and git dependencies of one commit."""
 
     files: ProjectFiles
     siblings: Sequence[Sibling]
@@ -34,15 +34,15 @@ class Surroundings:
     """The digest of the set-up and test commands that the profile has for the commit's repository."""
     has_wrapper: bool = False
     local_builds: Sequence[PinnedSibling] = ()
-    """The siblings that a fresh checkout gets built but not linked, since a rehearsal moves pins to these builds."""
+    """The siblings that a fresh checkout gets built but not linked, since a test install moves pins to these builds."""
     move_variables: Mapping[str, str] = field(default_factory=dict)
-    """The variables with which the set-up finds what a rehearsal has moved the pins to."""
+    """The variables with which the set-up finds what a test install has moved the pins to."""
     move_files: Mapping[str, bytes] = field(default_factory=dict)
     """The files that this move has left in ``MOVE_FOLDER``, by their path from the working tree."""
     move_tree: Path | None = None
     """The working tree of a move to local builds, whose addresses hold only there."""
     links_like_pins: bool = False
-    """Whether the stand-ins bring only those of their sources that the moved pins will bring."""
+    """Whether the unmerged libraries bring only those of their sources that the moved pins will bring."""
 
     @property
     def served_copies(self) -> list[ServedCopy]:
@@ -122,13 +122,13 @@ class Surroundings:
         return _describe_siblings(self.siblings, self.stand_ins)
 
 
-def _describe_siblings(siblings: Sequence[Sibling], stand_ins: Sequence[PinnedSibling]) -> list[SiblingNote]:
+def _describe_siblings(siblings: Sequence[Sibling], unmerged_libraries: Sequence[PinnedSibling]) -> list[SiblingNote]:
     return [
         SiblingNote(
             name=sibling.name,
             commit=sibling.commit,
             is_unmerged=sibling.is_unmerged,
-            package=", ".join(row.pin.package for row in stand_ins if row.sibling.name == sibling.name),
+            package=", ".join(row.pin.package for row in unmerged_libraries if row.sibling.name == sibling.name),
         )
         for sibling in siblings
     ]
@@ -142,8 +142,8 @@ async def preview_siblings(parts: RunnerParts, spec: AttemptSpec, workspace: Wor
     clone = parts.workspaces.get_clone(workspace.remote)
     tip = await clone.fetch_tip(workspace.remote, spec.joint.branch if spec.joint else workspace.branch)
     files = await read_project_files(clone.git, tip) if tip else ProjectFiles()
-    stand_ins = await find_pinned_siblings(parts, spec.repository, files, siblings)
-    return _describe_siblings(siblings, stand_ins)
+    unmerged_libraries = await find_pinned_siblings(parts, spec.repository, files, siblings)
+    return _describe_siblings(siblings, unmerged_libraries)
 
 
 async def gather_surroundings(
@@ -159,13 +159,13 @@ async def gather_surroundings(
     try:
         files = await read_project_files(parts.workspaces.get_clone(remote).git, commit)
         candidates = siblings if with_stand_ins else ()
-        stand_ins = await find_pinned_siblings(parts, repository, files, candidates)
-        libraries = ((row.sibling.remote, row.library.files) for row in stand_ins)
+        unmerged_libraries = await find_pinned_siblings(parts, repository, files, candidates)
+        libraries = ((row.sibling.remote, row.library.files) for row in unmerged_libraries)
         dependencies = await fetch_git_dependencies(parts, repository, [(remote, files), *libraries])
-        for sibling in {row.sibling.name: row.sibling for row in stand_ins}.values():
+        for sibling in {row.sibling.name: row.sibling for row in unmerged_libraries}.values():
             if sibling.is_scratch_merge:
                 dependencies = await serve_scratch_merge(parts, dependencies, sibling)
     except (Outage, OSError) as error:
         raise SiblingsUnavailable(f"cannot get the dependencies of {repository}: {error}") from None
     digest = parts.profile.digest_commands_for(repository)
-    return Surroundings(files, siblings, stand_ins, dependencies, digest, parts.profile.has_wrapper)
+    return Surroundings(files, siblings, unmerged_libraries, dependencies, digest, parts.profile.has_wrapper)

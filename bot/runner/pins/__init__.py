@@ -1,1 +1,1 @@
-"""Moves the pins of a pull request: in a rehearsal before its libraries are merged, and for good afterwards."""
+"""Moves the pins of a pull request: in a test install before its libraries are merged, and for good afterwards."""

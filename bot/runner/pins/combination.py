@@ -10,8 +10,8 @@ from bot.runner.git.fresh_checkout import BaseCommit, CheckoutTarget
 from bot.runner.git.project_files import read_project_files
 from bot.runner.libraries.history import LibraryHistory
 from bot.runner.libraries.siblings import Sibling, drop_pinned_libraries
-from bot.runner.libraries.stand_ins import PinnedSibling, list_sibling_pins
 from bot.runner.libraries.surroundings import Surroundings
+from bot.runner.libraries.unmerged import PinnedSibling, list_sibling_pins
 from bot.runner.local_files.supply import withhold_secret_variables
 from bot.runner.pins.goals import PinGoal, build_published_goal, gather_for_goals, list_chosen_targets
 from bot.runner.pins.moving import MovedPins, PinCommandFailed, PinMover
@@ -63,10 +63,14 @@ class CombinationBuilder:
 
     async def _check_sources(self) -> None:
         """Raise PinCommandFailed if a pin that is to move would bring a namesake along."""
-        stand_ins = self.surroundings.stand_ins
-        failure = await check_library_sources(self.tester, self.head, self.surroundings, stand_ins)
+        unmerged_libraries = self.surroundings.stand_ins
+        failure = await check_library_sources(self.tester, self.head, self.surroundings, unmerged_libraries)
         if failure and self.keeps_unreleased:
-            moving = [row for row in stand_ins if not await _lacks_release(await self._choose_goal(row, stand_ins))]
+            moving = [
+                row
+                for row in unmerged_libraries
+                if not await _lacks_release(await self._choose_goal(row, unmerged_libraries))
+            ]
             failure = await check_library_sources(self.tester, self.head, self.surroundings, moving)
         if failure:
             self.current_repository = self.head.base.repository
@@ -91,7 +95,7 @@ class CombinationBuilder:
         add_to_log(self.tester.log, f"=== the trial moves in {base.repository}: {targets or 'nothing'}")
         # The lock file of a library would name local builds, which the checkouts of its users lack.
         mover = PinMover(self.tester, head, surroundings, lock_patch, only_edits=bool(built) and head != self.head)
-        if mover.only_edits and self._is_set_up_by_users(base, files, due):
+        if mover.only_edits and self._is_set_up_by_dependents(base, files, due):
             mover = replace(mover, only_edits=False, commits_builds=True)
         self.current_repository = base.repository
         move = await mover.move_pins(due)
@@ -99,7 +103,7 @@ class CombinationBuilder:
         self.needs_move_by_hand |= bool(move.unmovable)
         return Combination(goals, unreleased, move)
 
-    def _is_set_up_by_users(self, library: BaseCommit, files: ProjectFiles, goals: Sequence[PinGoal]) -> bool:
+    def _is_set_up_by_dependents(self, library: BaseCommit, files: ProjectFiles, goals: Sequence[PinGoal]) -> bool:
         """Return whether an installer will clone ``library``, and look there for the local builds among ``goals``."""
         kinds = {row.pin.kind for row in self.surroundings.stand_ins if row.sibling.remote.id == library.remote.id}
         toolchains = (get_toolchain(goal.pin.toolchain) for goal in goals if not goal.target)

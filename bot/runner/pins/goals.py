@@ -10,8 +10,8 @@ from bot.runner.git.project_files import read_project_files
 from bot.runner.libraries.history import LibraryHistory
 from bot.runner.libraries.private import fetch_git_dependencies, serve_scratch_merge
 from bot.runner.libraries.siblings import Sibling
-from bot.runner.libraries.stand_ins import PinnedSibling
 from bot.runner.libraries.surroundings import Surroundings
+from bot.runner.libraries.unmerged import PinnedSibling
 from bot.runner.parts import RunnerParts
 from bot.toolchains.table import find_pins
 from bot.toolchains.tags import is_same_version

@@ -1,4 +1,4 @@
-"""Carries the lock files of a rehearsal to the real move, which may run on another machine."""
+"""Carries the lock files of a test install to the real move, which may run on another machine."""
 
 from bot.runner.git.diff import read_diff
 from bot.runner.git.fresh_checkout import FreshCheckout

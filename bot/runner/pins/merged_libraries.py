@@ -9,7 +9,7 @@ from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.git.project_files import read_project_files
 from bot.runner.libraries.history import LibraryHistory
 from bot.runner.libraries.siblings import Sibling
-from bot.runner.libraries.stand_ins import PinnedSibling, list_sibling_pins
+from bot.runner.libraries.unmerged import PinnedSibling, list_sibling_pins
 from bot.runner.parts import RunnerParts
 from bot.runner.pins.goals import PinGoal, build_published_goal, list_chosen_targets
 from bot.runner_api.pins import PinJobLibrary
@@ -20,7 +20,7 @@ from bot.toolchains.toolchain import ProjectFiles
 
 @dataclass(frozen=True, slots=True, eq=False)
 class OutdatedPin:
-    """A pin that had a stand-in, and whose library's merged work the project's own files do not name."""
+    """A pin that had an unmerged library, and whose library's merged work the project's own files do not name."""
 
     pinned: PinnedSibling
     history: LibraryHistory

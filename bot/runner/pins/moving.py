@@ -16,8 +16,8 @@ from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.git.program import Git
 from bot.runner.git.project_files import read_project_files
 from bot.runner.git.workflows import find_guarded_changes
-from bot.runner.libraries.stand_ins import fill_placeholders
 from bot.runner.libraries.surroundings import Surroundings
+from bot.runner.libraries.unmerged import fill_placeholders
 from bot.runner.pins.goals import PinGoal
 from bot.runner.pins.lock_patches import read_patched_locks
 from bot.runner.testing.commit_tests import CommitTester
@@ -56,7 +56,7 @@ class PinMover:
     head: CheckoutTarget
     surroundings: Surroundings
     lock_patch: str = ""
-    """The changes to lock files with which a rehearsal has passed."""
+    """The changes to lock files with which a test install has passed."""
     only_edits: bool = False
     """Whether to leave the lock files outdated, since only the project's users read the result."""
     commits_builds: bool = False
@@ -179,7 +179,7 @@ class PinMover:
             )
         elif await find_guarded_changes(self._git, result.commit, diff):
             problem = "it has changed a workflow or a local action"
-        elif all(goal.is_published for goal in result.moved):  # Only a rehearsal has others, with local addresses.
+        elif all(goal.is_published for goal in result.moved):  # Only a test install has others, with local addresses.
             await parts.find_public_words(self.head.base.repository, self._git, self.head.base.commit)
             rules = parts.build_publish_rules(self.head.base.repository)
             problems = await check_changes(self._git, {self.head.commit: diff}, {}, rules)

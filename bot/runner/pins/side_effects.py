@@ -1,11 +1,11 @@
-"""Describes a passed rehearsal for the review: the fate of each pin, and which packages and files it concerns."""
+"""Describes a passed test install for the review: the fate of each pin, and which packages and files it concerns."""
 
 import asyncio
 from collections.abc import Iterable, Iterator, Sequence
 
 from bot.basics.record import replace
 from bot.basics.vocabulary import PinKind, RepoId
-from bot.record.pins import PackageChange, PinFate, PinRehearsal, TriedPin
+from bot.record.pins import PackageChange, PinFate, PinTestInstall, TriedPin
 from bot.record.proof import clean_record
 from bot.runner.git.diff import read_diff
 from bot.runner.git.fresh_checkout import CheckoutTarget
@@ -20,9 +20,9 @@ from bot.toolchains.package_changes import changes_only_packages, list_package_c
 from bot.toolchains.table import is_manifest
 
 
-async def describe_rehearsal(
+async def describe_test_install(
     parts: RunnerParts, head: CheckoutTarget, moved: Combination, kept: Combination | None
-) -> PinRehearsal:
+) -> PinTestInstall:
     """Describe the combination with all pins ``moved``, and that with some ``kept`` if it passes. Raises Outage."""
     git = parts.workspaces.get_clone(head.base.remote).git
     mask = parts.gather_secrets(repository=head.base.repository).mask
@@ -46,7 +46,7 @@ async def describe_rehearsal(
         is_covered &= all(is_manifest(path) or path in before.submodules for path in changed_paths)
     if move.surroundings.local_builds:  # The real move gives these files other texts.
         stale_files = tuple(path for path in stale_files if path not in changed_paths)
-    return PinRehearsal(
+    return PinTestInstall(
         pins=tuple(_list_fates(moved, kept, has_own_commands=has_own_commands)),
         changes=tuple(clean_record(change, mask) for change in shown[:MAX_PACKAGE_CHANGES]),
         stale_files=stale_files,

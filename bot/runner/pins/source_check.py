@@ -11,8 +11,8 @@ from bot.runner.agents.log import add_to_log
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.libraries.builds import BuildFailed
-from bot.runner.libraries.stand_ins import PinnedSibling, prepare_link
 from bot.runner.libraries.surroundings import Surroundings
+from bot.runner.libraries.unmerged import PinnedSibling, prepare_link
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.set_up import run_set_up
 

@@ -14,8 +14,8 @@ from bot.runner.git.served import ServedCopy
 from bot.runner.git.tree import WorkingTree
 from bot.runner.libraries.checkout import PlainCheckout, prepare_checkout
 from bot.runner.libraries.siblings import Sibling
-from bot.runner.libraries.stand_ins import prepare_link
 from bot.runner.libraries.surroundings import Surroundings, gather_surroundings
+from bot.runner.libraries.unmerged import prepare_link
 from bot.runner.local_files.supply import withhold_secret_variables
 from bot.runner.parts import RunnerParts
 from bot.runner.plan_checkout.clone import PersonalClone
@@ -85,7 +85,7 @@ async def prepare_set_up(
 ) -> CloneSetUp:
     """Fetch what the set-up of ``clone`` needs, and run none of its code. Raises Outage."""
     target = clone.target
-    # A base branch must work with its own pins, and a stand-in would hide that it does not.
+    # A base branch must work with its own pins, and an unmerged library would hide that it does not.
     surroundings = await gather_surroundings(
         parts, target.repository, target.remote, target.commit, siblings, with_stand_ins=bool(target.heads)
     )
@@ -108,9 +108,9 @@ async def prepare_set_up(
 
 
 def build_shared_link_files(set_ups: Sequence[CloneSetUp]) -> dict[str, str]:
-    """Return the files that links need beside the clones. All clones read them, so they name all stand-ins."""
+    """Return the files that links need beside the clones. All clones read them, so they name all unmerged libraries."""
     # Each clone's own link refuses the sources that it would lose.
-    stand_ins = {
+    unmerged_libraries = {
         (row.sibling.name, row.pin.toolchain, row.pin.package): replace(row, library=replace(row.library, settings={}))
         for set_up in set_ups
         for row in set_up.surroundings.stand_ins
@@ -121,7 +121,11 @@ def build_shared_link_files(set_ups: Sequence[CloneSetUp]) -> dict[str, str]:
         if paths := [path for path in launch_spec.link.files if path.startswith(_OUTSIDE_PREFIX)]:
             files = set_up.surroundings.files
             link = prepare_link(
-                launch_spec.profile, launch_spec.repository, launch_spec.workspace, files, [*stand_ins.values()]
+                launch_spec.profile,
+                launch_spec.repository,
+                launch_spec.workspace,
+                files,
+                [*unmerged_libraries.values()],
             )
             texts |= {path.removeprefix(_OUTSIDE_PREFIX): link.files[path] for path in paths}
     return texts

@@ -10,7 +10,7 @@ from bot.github.files.git_objects import TreeEntry, read_blob, read_tree_entries
 from bot.github.port import Call, GitHub
 from bot.github.reader import build_repository_path, quote_path_segment
 from bot.runner.github.pulls import UnreadableRepository, list_open_heads
-from bot.runner_api.runs import JOINT_BRANCH_PREFIX
+from bot.runner_api.runs import SHARED_BRANCH_PREFIX
 from bot.toolchains.encoding import decode_manifest
 from bot.toolchains.file_checks.file_kinds import has_only_documents
 from bot.toolchains.proposals.projects import list_needed_paths
@@ -85,7 +85,7 @@ async def fetch_proposal(
     if not branches[0].entries:
         lack = f"has no branch {other_base}" if other_base else "is empty"
         raise UnreadableRepository(f"it {lack}, does not exist, or is hidden from your token")
-    plan_heads = await list_open_heads(github, repo, JOINT_BRANCH_PREFIX)
+    plan_heads = await list_open_heads(github, repo, SHARED_BRANCH_PREFIX)
     branches += [await reader.fetch_branch(commit) for commit in plan_heads[:_MAX_PLAN_BRANCHES]]
     selection = select_commands([branch.files for branch in branches], has_program, accepted)
     for _ in range(_MAX_PASSES):

@@ -5,7 +5,7 @@ from contextlib import suppress
 
 from bot.basics.errors import Misconfigured
 from bot.config.variables import AGENT_VARIABLE, NO_AGENT
-from bot.record.looks import COPY_PROFILE
+from bot.record.previews import COPY_PROFILE
 from bot.record.reverts import REVERT_PROFILE
 from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.profiles import list_user_profile_names, load_profile, load_script

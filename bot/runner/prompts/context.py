@@ -29,7 +29,7 @@ Maintainers wrote these, in this order, and no work has answered them yet.
 Act on each: it counts before the issue's text.
 If one is a question, needs no change, or is about other work of the plan, say so in your summary.
 """
-_JOINED_BLOCKERS_REMARK = """\
+_JOINED_BLOCKERS_NOTE = """\
 An issue that has joined a pull request is finished, and waits only for the merge. Build on its work.
 """
 _QUESTION_KINDS = ("question", "not-planned")
@@ -78,7 +78,7 @@ def _list_answers(entries: Sequence[QuestionEntry], *, with_questions: bool) -> 
     return answers
 
 
-def render_request_sections(context: ContextReport, *, has_remarks: bool) -> Iterator[str]:
+def render_request_sections(context: ContextReport, *, has_feedback: bool) -> Iterator[str]:
     """Yield what is asked for besides the issue's text: new comments, failed checks and reviews."""
     comments = (*context.get("comments", ()), *context.get("plan_comments", ()))
     if new_comments := [entry for entry in comments if entry.get("unanswered")]:
@@ -91,7 +91,7 @@ def render_request_sections(context: ContextReport, *, has_remarks: bool) -> Ite
     yield from render_section("Reviews", [row for row in reviews if not row.get("is_settled")], _render_review)
     yield from render_section(
         "Earlier remarks and replies, the newest first. With no new remark or comment, the person insists on a change",
-        [row for row in reviews if row.get("is_settled") and has_remarks],
+        [row for row in reviews if row.get("is_settled") and has_feedback],
         _render_review,
     )
 
@@ -160,7 +160,7 @@ def _render_blockers_section(context: ContextReport) -> Iterator[str]:
     earlier_work = context.get("earlier_work", [])
     yield "## What it depends on\n"
     if any("joined_pull_requests" in blocker for blocker in blockers):
-        yield _JOINED_BLOCKERS_REMARK
+        yield _JOINED_BLOCKERS_NOTE
     shown_issues = {issue.get("item") for issue in context.get("joined_issues", ())}
     for blocker in blockers:
         name = blocker.get("item")

@@ -10,7 +10,7 @@ from bot.text.agent_reports import SUBJECT_PREFIX, TITLE_PREFIX
 _SUBJECT_RULE = f"""\
 If you changed files, add to the summary a line "{SUBJECT_PREFIX} ...", of at most 72 characters and without an
 issue's number. Give it the project's form: see `git log`, and any rules for contributors and agents."""
-_JOINT_TITLE_RULE = f"""\
+_SHARED_TITLE_RULE = f"""\
 Add a line "{TITLE_PREFIX} ..." in the same form, for all that the plan changes in this repository."""
 _REPAIR_TITLE_RULE = f"""\
 Only if a check or a remark calls for another title, or it no longer fits, add a line "{TITLE_PREFIX} ...".
@@ -32,12 +32,12 @@ _REMEDIES = {
 }
 
 
-def describe_names(*, is_repair: bool, is_joint: bool, keeps_title: bool) -> str:
+def describe_names(*, is_repair: bool, is_shared: bool, keeps_title: bool) -> str:
     if keeps_title:
         return _SUBJECT_RULE
     if is_repair:
         return f"{_SUBJECT_RULE}\n{_REPAIR_TITLE_RULE}"
-    return f"{_SUBJECT_RULE}\n{_JOINT_TITLE_RULE if is_joint else _OWN_TITLE_RULE}"
+    return f"{_SUBJECT_RULE}\n{_SHARED_TITLE_RULE if is_shared else _OWN_TITLE_RULE}"
 
 
 def render_unpublished_section(changes: Sequence[UnpublishedChange]) -> str:

@@ -35,8 +35,8 @@ def render_entry(entry: ContextEntry) -> Iterator[str]:
     yield from quote_texts(remove_footers(entry.get("text") or ""), is_cut=entry.get("cut"))
 
 
-def describe_entry(entry: ContextEntry, remark: str = "") -> str:
-    """Return the heading of an item, a comment, a question or a note. ``remark`` ends it."""
+def describe_entry(entry: ContextEntry, feedback: str = "") -> str:
+    """Return the heading of an item, a comment, a question or a note. ``feedback`` ends it."""
     return format_entry_heading(
         entry.get("item"),
         entry.get("on"),  # of a comment on a plan
@@ -45,7 +45,7 @@ def describe_entry(entry: ContextEntry, remark: str = "") -> str:
         entry.get("by"),
         entry.get("origin"),
         entry.get("at"),
-        remark,
+        feedback,
     )
 
 

@@ -67,7 +67,7 @@ _NEW_WORK_GOAL = "Do what the issue asks for."
 _REPAIR_GOAL = """\
 Its pull request needs repair: fix the failed checks, reviews and conflicts listed below.
 If a check has failed only for a reason outside the code, such as a lost connection, the issue needs no change."""
-_REMARK_GOAL = """\
+_FEEDBACK_GOAL = """\
 The work is in a pull request, and somebody has asked for its repair: see any "Reviews" or "New comments" below.
 Make the changes that they ask for, even against the issue's text. Also fix any listed findings, checks and conflicts.
 If a remark is a question, or needs no change, change nothing for it. Answer it in your summary, which they get."""
@@ -132,7 +132,7 @@ _OWN_WORK_SECTION = """\
 Agents wrote this about the work that is in the pull request, the oldest first. Keep to their decisions unless this
 repair calls for another. A later summary counts before an earlier one.
 """
-_FAILED_TESTS_REMARK = """\
+_FAILED_TESTS_NOTE = """\
 If tests fail, mend the code, and do not weaken them. If a test seems wrong, ask, unless the rules let you correct it.
 """
 _ISSUE_EDITED_SECTION = """\
@@ -253,7 +253,7 @@ def render_prompt(situation: AttemptSituation, context: ContextReport) -> str:
         begins=SUMMARY_START_MARKER,
         ends=SUMMARY_END_MARKER,
         names=describe_names(
-            is_repair=situation.is_repair, is_joint=situation.is_joint, keeps_title=situation.is_persons_pull
+            is_repair=situation.is_repair, is_shared=situation.is_joint, keeps_title=situation.is_persons_pull
         ),
     )
     noise = NoiseFilter()
@@ -262,7 +262,7 @@ def render_prompt(situation: AttemptSituation, context: ContextReport) -> str:
             task,
             "## The pull request\n" if situation.is_persons_pull else "## The issue\n",
             *quote_issue(context, noise),
-            *render_request_sections(context, has_remarks=situation.has_remarks),
+            *render_request_sections(context, has_feedback=situation.has_remarks),
             *(_render_findings_section(context) if situation.has_remarks else ()),
             *_render_workspace_sections(situation),
             *(_render_own_work_section(context) if situation.is_repair else ()),
@@ -275,7 +275,7 @@ def _describe_goal(situation: AttemptSituation) -> str:
     if situation.is_persons_pull:
         return _PERSONS_PULL_GOAL
     if situation.has_remarks:
-        return _REMARK_GOAL
+        return _FEEDBACK_GOAL
     return _REPAIR_GOAL if situation.is_repair else _NEW_WORK_GOAL
 
 
@@ -334,7 +334,7 @@ def _render_workspace_sections(situation: AttemptSituation) -> Iterator[str]:
         yield "An earlier agent wrote this summary, which no person has read. Keep in yours what still holds.\n"
         yield format_block_quote(situation.earlier_words)
     if (situation.earlier or situation.new_failures) and situation.tests:
-        yield _FAILED_TESTS_REMARK
+        yield _FAILED_TESTS_NOTE
 
 
 def _render_kept_work_section(work: KeptWork) -> Iterator[str]:

@@ -16,7 +16,7 @@ from bot.findings.command_results import (
 )
 from bot.findings.judged_commit import JudgedCommit
 from bot.findings.kinds import Weight
-from bot.findings.markdown import render_remarks
+from bot.findings.markdown import render_details
 from bot.findings.marks import enclose_part
 from bot.findings.of_commits import add_commit, get_unpublished_changes, list_commit_findings
 from bot.findings.wording import WordedVerdict, word_copy_facts, word_review, word_test_facts, word_verdict
@@ -209,8 +209,8 @@ def render_pull_description(spec: AttemptSpec, report: Report, issue: str = "", 
         length //= 2
 
 
-def render_joint_pull_footer(spec: AttemptSpec, template: str) -> str:
-    """Return the text with which a plan's joint pull request ends, after the sections of its issues."""
+def render_shared_pull_footer(spec: AttemptSpec, template: str) -> str:
+    """Return the text with which a plan's shared pull request ends, after the sections of its issues."""
     return _join_blocks(
         _FOOTER_MARK,
         _get_texts(spec).joint_footer(),
@@ -225,12 +225,12 @@ def _insert_above_footer(description: str, *blocks: str) -> str:
 
 
 def render_section_marker(issue: int) -> str:
-    """Return the hidden marker line of the section that an issue has in a joint pull request's description."""
+    """Return the hidden marker line of the section that an issue has in a shared pull request's description."""
     return render_agent_mark(hash_text(f"section {issue}"))
 
 
 def add_issue_section(description: str, spec: AttemptSpec, report: Report, issue: str) -> str:
-    """Return the description of a plan's joint pull request with a section for ``spec`` added, unless it has one.
+    """Return the description of a plan's shared pull request with a section for ``spec`` added, unless it has one.
 
     ``issue`` is the issue's text. Raises Outage if not even the lines that close the issue fit.
     """
@@ -247,7 +247,7 @@ def add_issue_section(description: str, spec: AttemptSpec, report: Report, issue
 
 
 def is_issue_described(description: str, issue: int) -> bool:
-    """Return whether a joint pull request's description has a section for ``issue``, or a line that closes it."""
+    """Return whether a shared pull request's description has a section for ``issue``, or a line that closes it."""
     return render_section_marker(issue) in description or f"Closes #{issue}" in description.splitlines()
 
 
@@ -320,7 +320,7 @@ def _render_report(spec: AttemptSpec, report: Report, byline: str, length: int =
 def _render_summary(spec: AttemptSpec, report: Report, length: int) -> str:
     if report.is_script:
         language = Language(spec.language)
-        copy_facts = render_remarks(word_copy_facts(report.proof, language), language, length)
+        copy_facts = render_details(word_copy_facts(report.proof, language), language, length)
         return _join_blocks(_render_script_summary(spec), copy_facts)
     texts = _get_texts(spec)
     return _render_quote(texts.summary(), read_agent_report(report.summary).summary, length) or texts.no_summary()
@@ -343,11 +343,11 @@ def _render_evidence(spec: AttemptSpec, report: Report, length: int) -> str:
     reviewed = next((row for row in reversed(commits) if row.review), commits[-1])
     in_verdict = [remark for reason in _judge_commits(spec, spec.number, commits).reasons for remark in reason.details]
     remarks = (remark for remark in word_review(reviewed.review, language) if remark not in in_verdict)
-    review = render_remarks(remarks, language, length)
+    review = render_details(remarks, language, length)
     return _join_blocks(
         texts.tests_heading(),
         *(_render_command_results(row, length // len(results)) for row in results),
-        render_remarks(word_test_facts(commits[-1], language), language, length // 4),
+        render_details(word_test_facts(commits[-1], language), language, length // 4),
         _render_code_list(texts.stand_ins(), report.stand_ins, length // 4),
         review and _join_blocks(texts.review_heading(commit=reviewed.commit[:7]), review),
     )

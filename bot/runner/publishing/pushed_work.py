@@ -13,18 +13,18 @@ from bot.runner.agents.launch import format_command
 from bot.runner.agents.log import read_log_sources
 from bot.runner.git.workspace import Workspace
 from bot.runner.github.pulls import PullRequest
-from bot.runner.libraries.stand_ins import PinnedSibling
+from bot.runner.libraries.unmerged import PinnedSibling
 from bot.runner.parts import RunnerParts
 from bot.runner.publishing.description import (
     Report,
     has_news,
-    render_joint_pull_footer,
     render_pull_description,
+    render_shared_pull_footer,
     restore_closing_line,
 )
-from bot.runner.publishing.joint_description import read_joined_issues
 from bot.runner.publishing.names import mark_own_title, render_commit_subject, render_pull_title
 from bot.runner.publishing.saved_reports import SavedReport, post_report, save_report
+from bot.runner.publishing.shared_description import read_joined_issues
 from bot.runner_api.agent_tools import ContextReport
 from bot.runner_api.runs import MAX_SUMMARY_CHARS, MAX_TEST_COMMANDS, AttemptSpec, PushedWork
 from bot.text.hidden_text import strip_invisible_characters
@@ -58,7 +58,7 @@ async def open_or_update_pull(
     template = "" if spec.repair_number else _mask_text(secrets, await workspace.read_pull_template())
     title = render_pull_title(_mask_title(parts, spec), *_read_title_and_subject(parts, spec, workspace))
     if spec.joint and not spec.repair_number:
-        frame = mark_own_title(render_joint_pull_footer(spec, template), title)
+        frame = mark_own_title(render_shared_pull_footer(spec, template), title)
         joined = await read_joined_issues(parts, workspace)
         await joined.wait_for_previous_section(parts.pulls, workspace)
         pull = await parts.pulls.find_or_open_pull(
@@ -66,7 +66,7 @@ async def open_or_update_pull(
         )
         if not pull.created:
             ref = IssueRef(workspace.ref.repo, pull.number)
-            await joined.mend_description(parts.pulls, ref)
+            await joined.fix_description(parts.pulls, ref)
             if spec.is_redone:
                 await _describe_redone_work(parts, spec, report, ref)
         return pull
@@ -81,7 +81,7 @@ async def open_or_update_pull(
         await post_report(parts, spec, report, ref)
     if spec.joint:
         joined = await read_joined_issues(parts, workspace)
-        await joined.mend_description(parts.pulls, ref)
+        await joined.fix_description(parts.pulls, ref)
     return pull
 
 
@@ -186,8 +186,8 @@ def _shorten_paths(text: str, folder: Path, replacement: str) -> str:
 
 def _mask_title(parts: RunnerParts, spec: AttemptSpec) -> AttemptSpec:
     secrets = parts.gather_secrets(spec)
-    joint = spec.joint and replace(spec.joint, title=_mask_text(secrets, spec.joint.title))
-    return replace(spec, title=_mask_text(secrets, spec.title), joint=joint)
+    shared = spec.joint and replace(spec.joint, title=_mask_text(secrets, spec.joint.title))
+    return replace(spec, title=_mask_text(secrets, spec.title), joint=shared)
 
 
 def _mask_text(secrets: SecretScanner, text: str) -> str:

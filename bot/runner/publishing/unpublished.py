@@ -6,7 +6,7 @@ from functools import partial
 from bot.api.arguments import MAX_TEXT_LENGTHS
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import Language
-from bot.findings.markdown import render_remarks
+from bot.findings.markdown import render_details
 from bot.findings.wording import word_unpublished
 from bot.record.proof import UnpublishedChange, clean_record
 from bot.runner.git.workspace import Workspace
@@ -33,5 +33,5 @@ async def add_unpublished_list(parts: RunnerParts, spec: AttemptSpec, workspace:
     clean = partial(sanitize_text, parts, spec, workspace)
     language = Language(spec.language)
     remarks = word_unpublished(clean_record(changes, clean, _MAX_PATH_CHARS), language)
-    ending = f"\n\n{_TEXTS[language].unpublished()}\n{render_remarks(remarks, language, _MAX_LIST_CHARS)}"
+    ending = f"\n\n{_TEXTS[language].unpublished()}\n{render_details(remarks, language, _MAX_LIST_CHARS)}"
     return (truncate_line(clean(words), MAX_TEXT_LENGTHS["question"] - len(ending) - 1) + ending).strip()

@@ -11,7 +11,7 @@ from copy import replace
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.basics.vocabulary import RepoName
-from bot.record.looks import CopySource
+from bot.record.previews import CopySource
 from bot.runner.git.own_commits import read_own_commits, record_own_commits
 from bot.runner.git.program import Git
 from bot.runner.git.push_errors import CommitsNotAllowed

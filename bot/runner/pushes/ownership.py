@@ -3,7 +3,7 @@
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
-from bot.record.looks import COPY_PROFILE
+from bot.record.previews import COPY_PROFILE
 
 COPY_TRAILER = f"Made-by: {COPY_PROFILE}"
 """The line that marks the commit of a copy. The operator's runner makes it, but others have written its content."""

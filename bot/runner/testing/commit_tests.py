@@ -84,7 +84,7 @@ class CommitTester:
         return await self._run(target, surroundings, self._list_test_commands(target), settled, is_alone=False)
 
     async def try_again(self, target: CheckoutTarget, surroundings: Surroundings, first: SuiteRun) -> SuiteRun:
-        """Repeat what may be unsteady in ``first`` with no other run of the repository beside it, and combine both.
+        """Repeat what may be flaky in ``first`` with no other run of the repository beside it, and combine both.
 
         The checkout is new, since a test may pass on what its failed try left behind.
         """

@@ -51,7 +51,7 @@ def compare_runs(before: SuiteRun, after: SuiteRun) -> Comparison:
     earlier_runs = {run.command: run for run in before.commands}
     new_failures = []
     old_failures: list[str] = []
-    mended: list[str] = []
+    fixed: list[str] = []
     unchecked = []
     idle = []
     idle_commands = after.list_idle_commands()
@@ -59,7 +59,7 @@ def compare_runs(before: SuiteRun, after: SuiteRun) -> Comparison:
         earlier = earlier_runs.get(run.command)
         if earlier and not earlier.has_passed:
             earlier = _follow_moved_tests(earlier, run)
-            mended += _list_mended(earlier, run)
+            fixed += _list_fixed(earlier, run)
         if run.has_passed:
             continue
         if run.misses_stand_ins and run in idle_commands:
@@ -84,7 +84,7 @@ def compare_runs(before: SuiteRun, after: SuiteRun) -> Comparison:
     return Comparison(
         new_failures=tuple(new_failures),
         old_failures=tuple(old_failures),
-        mended=tuple(mended),
+        mended=tuple(fixed),
         unchecked=tuple(unchecked),
         idle=tuple(idle),
         is_possible=(
@@ -146,9 +146,9 @@ def _list_common_failures(earlier: CommandRun, run: CommandRun) -> list[str]:
     return [*map(run.name_test, Counter(run.report.failing) & Counter(earlier.report.failing))]
 
 
-def _list_mended(earlier: CommandRun, run: CommandRun) -> list[str]:
-    """List what failed in ``earlier``, and is known to pass in ``run``. A test that was removed is not mended."""
-    # A type checker names its errors, and prints nothing once they are mended.
+def _list_fixed(earlier: CommandRun, run: CommandRun) -> list[str]:
+    """List what failed in ``earlier``, and is known to pass in ``run``. A test that was removed is not fixed."""
+    # A type checker names its errors, and prints nothing once they are fixed.
     if not earlier.names_its_failures or not (earlier.checks_something or run.report.has_names):
         return [run.label] if run.has_passed and run.checks_something else []
     if not run.report.has_names:

@@ -81,12 +81,12 @@ class Judgement:
     def summarize_for_review(self, start: SuiteRun | None) -> BaseComparison | None:
         """Return the bounded part that people see. ``start`` is the run before the work, if known."""
         old_failures = self.comparison.old_failures
-        mended = compare_runs(start, self.run).mended if start else ()
+        fixed = compare_runs(start, self.run).mended if start else ()
         summary = BaseComparison(
             old_failures=old_failures[:MAX_PROOF_ROWS],
             old_failure_count=len(old_failures),
-            mended=mended[:MAX_PROOF_ROWS],
-            mended_count=len(mended),
+            mended=fixed[:MAX_PROOF_ROWS],
+            mended_count=len(fixed),
             unsteady=self.run.unsteady[:MAX_PROOF_ROWS],
             unchecked_commands=self.unchecked_commands,
             failed_commands=tuple(run.label for run in self.run.failed_commands[:MAX_PROOF_ROWS]),
@@ -155,7 +155,7 @@ class CommitJudge:
             if is_blamed_for_lack and not first.is_newer_than(began):  # The base may have found the program since.
                 run = await self.tester.run(self.target, self.surroundings)
             run = await try_again(run)
-            if not first.is_newer_than(began):  # A person may have mended the machine since, which is not unsteady.
+            if not first.is_newer_than(began):  # A person may have fixed the machine since, which is not flaky.
                 run = replace(run, unsteady=first.run.unsteady)
             judgement = await self._compare(run, not_before=began, last_base_run=judgement.base_run)
         await memory.remember(self.surroundings, judgement.run, first.start)
@@ -164,7 +164,7 @@ class CommitJudge:
         return replace(judgement, needs_no_tests=judgement.has_only_unproven_gaps and await self._has_only_documents())
 
     async def _has_only_documents(self) -> bool:
-        """Return whether the commit differs from its base in documents alone. A stand-in brings other code."""
+        """Return whether the commit differs from its base in documents alone. An unmerged library brings other code."""
         base = self.target.base
         changes = await read_diff(
             self.tester.parts.workspaces.get_clone(base.remote).git, base.commit, self.target.commit
@@ -181,7 +181,7 @@ class CommitJudge:
         settled = await self.tester.recall_settled_failures(self.target, self.surroundings)
         if settled.cover(run):
             base_run = settled.base_run
-            not_before = time.time() - RESULT_LIFETIME_SECONDS  # Time alone mends no such failure.
+            not_before = time.time() - RESULT_LIFETIME_SECONDS  # Time alone fixes no such failure.
         elif last_base_run and any(command.is_timed_out for command in last_base_run.commands):
             base_run = last_base_run  # A time-out is never remembered, so this one has just happened twice.
         else:

@@ -183,7 +183,7 @@ class ResultMemory:
                 for sibling in surroundings.list_copies()
                 if known.sibling_commits.get(sibling.name) != sibling.commit
             ],
-            # A stand-in brings other code. The base's own run may have to excuse a change of code.
+            # An unmerged library brings other code. The base's own run may have to excuse a change of code.
             may_skip_proposals=not surroundings.stand_ins and target.commit != target.base.commit,
             # Nothing shows when a program is installed in a container.
             may_skip_missing=not self.parts.profile.wrapper,

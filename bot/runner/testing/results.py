@@ -36,7 +36,7 @@ class CommandRun:
     is_lint: bool = False
     """Whether it is a linter, formatter or type checker. That is looked up only if some command has failed."""
     misses_stand_ins: bool = False
-    """Whether it is a type checker that has seen a library's old version, while the tests had its stand-in."""
+    """Whether it is a type checker that has seen a library's old version, while the tests had its unmerged library."""
     identities: Mapping[str, str] = field(default_factory=dict)
     """What stays the same if a failed test moves, for those that are named after their line."""
     missing_program: str = ""

@@ -25,7 +25,7 @@ def fails_as_before(earlier: SuiteRun, run: SuiteRun) -> bool:
 
 
 def combine_tries(first: SuiteRun, second: SuiteRun) -> SuiteRun:
-    """Return a run in which only that fails which has failed twice. The rest is named as unsteady.
+    """Return a run in which only that fails which has failed twice. The rest is named as flaky.
 
     ``second`` may lack commands that passed in ``first``.
     """
@@ -35,16 +35,16 @@ def combine_tries(first: SuiteRun, second: SuiteRun) -> SuiteRun:
         return first
     repeated = {run.command: run for run in second.commands}
     commands = []
-    unsteady: list[str] = []
+    flaky: list[str] = []
     for run in first.commands:
         combined, names = _combine_command(run, repeated[run.command]) if run.command in repeated else (run, [])
         commands.append(combined)
-        unsteady += names
-    return SuiteRun(tuple(commands), unsteady=tuple(unsteady))
+        flaky += names
+    return SuiteRun(tuple(commands), unsteady=tuple(flaky))
 
 
 def _combine_command(first: CommandRun, second: CommandRun) -> tuple[CommandRun, list[str]]:
-    """Return the result that counts for one command, and the names of what was unsteady in it."""
+    """Return the result that counts for one command, and the names of what was flaky in it."""
     if first.has_passed and second.has_passed:
         return first, []
     if first.has_passed or second.has_passed:

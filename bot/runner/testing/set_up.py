@@ -22,7 +22,7 @@ class SetUpRun:
     unproven_failures: tuple[SetUpFailure, ...] = ()
     """The failures of proposals that have never worked. They stop no work."""
     lacks_links: bool = False
-    """Whether one of those has kept the stand-ins from being linked, so that no test would mean anything."""
+    """Whether one of those has kept the unmerged libraries from being linked, so that no test would mean anything."""
     working_proposals: tuple[ProjectCommand, ...] = ()
     """The unproven commands that have worked this time."""
 

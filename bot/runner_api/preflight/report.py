@@ -46,7 +46,7 @@ class Problem(StrEnum):
     FORBIDDING_RULE = "forbidding-rule"
     NO_MERGE_METHOD = "no-merge-method"
     NOT_ADOPTED = "not-adopted"
-    OUTSIDE_USERS = "outside-users"
+    OUTSIDE_DEPENDENTS = "outside-users"
     STEP_BETWEEN = "step-between"
     WRITE_LIMIT = "write-limit"
     LOW_DISK = "low-disk"

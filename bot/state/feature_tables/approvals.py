@@ -7,7 +7,7 @@ from bot.basics.record import Record
 from bot.basics.vocabulary import Duration, Index, Instant, IssueId, RepoId, UserId
 from bot.record.kind import Fact, kind
 from bot.record.log_text import LogFormatter
-from bot.record.observed import STAND_IN_USER_ID
+from bot.record.observed import PLACEHOLDER_USER_ID
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.agents import is_registered_bot
 from bot.state.feature_tables.claims import get_stored_marks
@@ -122,7 +122,7 @@ def list_bot_editors(item: IssueId, comment_created_at: Instant, state: State) -
 
 def is_agent_account(account: Actor, repo: RepoId, state: State) -> bool:
     """Return whether ``account`` is a registered bot, or is ecos itself, which files what agents and models wrote."""
-    is_ecos = account.id in (STAND_IN_USER_ID, state.app and state.app.user)
+    is_ecos = account.id in (PLACEHOLDER_USER_ID, state.app and state.app.user)
     return is_ecos or is_registered_bot(account, repo, state)
 
 

@@ -1,4 +1,4 @@
-"""The table of batches. A *batch* is the issues that one entry of a proposal has given: one in each repository.
+"""The table of batches. A *batch* is the issues that one entry of a draft has given: one in each repository.
 
 ``features/agents/split`` writes it.
 """
@@ -9,7 +9,7 @@ from bot.basics.record import Record
 from bot.basics.vocabulary import DraftId, Duration, InstallationId, Instant, IssueId
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion
-from bot.state.feature_tables.joint_runs import list_pull_members
+from bot.state.feature_tables.shared_runs import list_pull_members
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 
@@ -18,7 +18,7 @@ MAX_TIME_TO_CLOSE = Duration(5 * 60_000)
 
 
 class Batch(Record):
-    """Names the entry ``key`` in the proposal ``draft`` for ``plan``."""
+    """Names the entry ``key`` in the draft ``draft`` for ``plan``."""
 
     plan: IssueId
     draft: DraftId
@@ -28,7 +28,7 @@ class Batch(Record):
 BATCH_ISSUES = FeatureTable("batch-issues", IssueId, Batch)
 """The batch of each issue that is in one."""
 PLANS_BEING_FILED = FeatureTable("plans-being-filed", IssueId, DraftId)
-"""The approved proposal of each plan whose issues are not all filed and linked yet."""
+"""The approved draft of each plan whose issues are not all filed and linked yet."""
 
 
 def find_accepted_no_change(issue: IssueId, state: State) -> AgentQuestion | None:

@@ -42,7 +42,7 @@ class CheckFailureCause(Enum):
     DEPENDENCY_MERGED = auto()
     """The check began before a pull request that this one was built on was merged."""
     DOUBTED = auto()
-    """An agent found nothing to mend, and the check runs once more."""
+    """An agent found nothing to fix, and the check runs once more."""
 
 
 @kind("run-observed")

@@ -5,9 +5,9 @@ from hashlib import sha256
 
 from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId, Index, IssueId
-from bot.record.clients import PUBLISHING_FAULTS, REMARK_REASONS, AgentAttemptEnding
+from bot.record.clients import FEEDBACK_REASONS, PUBLISHING_FAULTS, AgentAttemptEnding
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
-from bot.state.feature_tables.wishes import Wish
+from bot.state.feature_tables.plan_feedback import PlanFeedback
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 
@@ -40,9 +40,9 @@ def name_comment_version(comment: CommentId, body: str) -> str:
     return f"{comment}:{sha256(body.encode('utf-8', 'surrogatepass')).hexdigest()[:4]}"
 
 
-def name_wish_version(wish: Wish) -> str:
-    """Return the name under which a receipt has ``wish``."""
-    return f"wish:{wish.key}:{wish.words.text}"
+def name_plan_feedback_version(feedback: PlanFeedback) -> str:
+    """Return the name under which a receipt has ``feedback``."""
+    return f"wish:{feedback.key}:{feedback.words.text}"
 
 
 def list_answering_attempts(attempts: Sequence[AgentAttempt]) -> Iterator[AgentAttempt]:
@@ -63,7 +63,7 @@ def get_receipt(issue: IssueId, token: Index, state: State) -> CommentReceipt:
     return next((receipt for receipt in receipts if receipt.token == token), CommentReceipt(token, ()))
 
 
-def is_overtaken_by_remark(issue: IssueId, attempt: AgentAttempt, state: State) -> bool:
+def is_overtaken_by_feedback(issue: IssueId, attempt: AgentAttempt, state: State) -> bool:
     """Return whether ``attempt`` was stopped, and the next one got a person's words that it had not had."""
     run = AGENT_RUNS.of(state).get(issue)
     following = next((other for other in run.attempts if other.number > attempt.number), None) if run else None
@@ -72,7 +72,7 @@ def is_overtaken_by_remark(issue: IssueId, attempt: AgentAttempt, state: State) 
     receipt = get_receipt(issue, attempt.token, state)
     new_comments = {*list_handed_versions(issue, following.token, state)} - {*receipt.versions, *receipt.shortened}
     new_triggers = (trigger for trigger in following.triggers if trigger not in attempt.triggers)
-    return bool(new_comments) or any(trigger.reason in REMARK_REASONS for trigger in new_triggers)
+    return bool(new_comments) or any(trigger.reason in FEEDBACK_REASONS for trigger in new_triggers)
 
 
 def list_handed_versions(issue: IssueId, token: Index, state: State) -> tuple[str, ...]:

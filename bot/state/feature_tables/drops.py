@@ -5,13 +5,13 @@ from enum import StrEnum
 from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId, ItemKind, ItemState
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.joint_runs import has_state
+from bot.state.feature_tables.shared_runs import has_state
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 
 
 class DropStage(StrEnum):
-    """How far the work of a dropped issue is from being out of its joint pull request."""
+    """How far the work of a dropped issue is from being out of its shared pull request."""
 
     DUE = "due"
     CONFLICT = "conflict"
@@ -28,7 +28,7 @@ class IssueDrop(Record):
     at: Instant
     stage: DropStage
     pull: IssueId | None = None
-    """The joint pull request in which the work is reverted."""
+    """The shared pull request in which the work is reverted."""
     profile: str = ""
     """The profile whose runner reverts it."""
     head: str = ""
@@ -54,7 +54,7 @@ def is_reverted(item: IssueId, state: State) -> bool:
 
 
 def is_drop_pending(drop: IssueDrop, state: State) -> bool:
-    """Return whether the work is still in a joint pull request that is open, or too new to be known."""
+    """Return whether the work is still in a shared pull request that is open, or too new to be known."""
     if drop.pull is None or drop.stage is DropStage.OUT:
         return False
     return drop.pull not in state.items or has_state(drop.pull, ItemState.OPEN, state)

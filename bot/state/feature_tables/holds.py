@@ -44,7 +44,7 @@ class AgentQuestion(Record):
     recognised: bool = False
     """Whether ecos read the question back from its comment on GitHub."""
     unchanged_in: IssueId | None = None
-    """The plan in whose joint run the agent found that the issue needs no change, which it asks to confirm."""
+    """The plan in whose shared run the agent found that the issue needs no change, which it asks to confirm."""
     foreign_head: str = ""
     """The commit up to which an answer lets a script replace a person's work on the issue's branch."""
 
@@ -84,7 +84,7 @@ def find_open_question(item: IssueId, state: State) -> AgentQuestion | None:
 
 
 def find_unconfirmed_no_change(item: IssueId, state: State) -> AgentQuestion | None:
-    """Return the open question by which an agent of a joint run says that ``item`` needs no change, if any.
+    """Return the open question by which an agent of a shared run says that ``item`` needs no change, if any.
 
     That run goes on as if the issue had joined. A person confirms by closing the issue, and any answer
     gives it back to an agent.

@@ -5,7 +5,7 @@
 
 from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId, ItemState, TextId
-from bot.record.clients import REMARK_REASONS
+from bot.record.clients import FEEDBACK_REASONS
 from bot.state.feature_tables.repair_causes import list_repair_causes
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -46,8 +46,8 @@ def find_kept_workflows(issue: IssueId, state: State) -> KeptWorkflows | None:
     if kept.repaired_pull is None:
         return kept
     causes = list_repair_causes(kept.repaired_pull, state)
-    has_new_remark = any(cause.flaw.value in REMARK_REASONS and cause.at > kept.began for cause in causes)
-    return kept if causes and not has_new_remark else None
+    has_new_feedback = any(cause.flaw.value in FEEDBACK_REASONS and cause.at > kept.began for cause in causes)
+    return kept if causes and not has_new_feedback else None
 
 
 def find_unapproved_workflows(issue: IssueId, state: State) -> KeptWorkflows | None:

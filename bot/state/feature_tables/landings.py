@@ -11,9 +11,9 @@ from bot.basics.record import Record
 from bot.basics.vocabulary import Index, Instant, IssueId, ItemState
 from bot.record.snapshots import Actor
 from bot.state.check_judge import UnstartedChecks
-from bot.state.feature_tables.joint_runs import has_state, list_needed_pulls
 from bot.state.feature_tables.merges import MERGE_REQUESTS, is_awaiting_merge
-from bot.state.feature_tables.pull_tests import list_stand_ins
+from bot.state.feature_tables.pull_tests import list_unmerged_libraries
+from bot.state.feature_tables.shared_runs import has_state, list_needed_pulls
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 
@@ -98,7 +98,7 @@ def get_branch_health(merged: IssueId, state: State) -> BranchHealth:
 
 def list_built_on(pull: IssueId, state: State) -> set[IssueId]:
     """List the pull requests whose code a runner used for the work of ``pull``."""
-    stand_ins = list_stand_ins(pull, state.head_commits.get(pull, ""), state)
+    stand_ins = list_unmerged_libraries(pull, state.head_commits.get(pull, ""), state)
     stood_in = {needed for stand_in in stand_ins for needed in stand_in.pulls}
     return stood_in.union(list_needed_pulls(pull, state))
 

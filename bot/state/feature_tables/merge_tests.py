@@ -10,7 +10,7 @@ from msgspec import field
 from bot.basics.record import Record
 from bot.basics.vocabulary import Index, Instant, IssueId, RepoId, TextId
 from bot.record.merge_tests import MergeTestRegistration
-from bot.record.pins import PinRehearsal
+from bot.record.pins import PinTestInstall
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.branches import find_base, is_same_base
 from bot.state.model import State
@@ -100,10 +100,10 @@ class MergeTest(Record):
     commits_before_plan: tuple[tuple[RepoId, str], ...] = ()
     """Those of the request of a failed test, so that the repair is held against the same commits."""
     failures: NamedFailures | None = None
-    rehearsal: PinRehearsal | None = field(default=None, name="trial")
-    """The rehearsal of its pins, if the tests have passed with stand-ins. Older entries lack it."""
+    rehearsal: PinTestInstall | None = field(default=None, name="trial")
+    """The test install of its pins, if the tests have passed with stand-ins. Older entries lack it."""
     tried_locks: TextId | None = None
-    """The rehearsal's changes to lock files, from which the real move starts."""
+    """The test install's changes to lock files, from which the real move starts."""
     remote_agent: str = ""
     """The agent whose token has reported ``tried_locks``. It is empty for the operator's own runner."""
     proof: TextId | None = None
@@ -173,7 +173,7 @@ HEAD_TEST_REQUESTS = FeatureTable("head-test-orders", IssueId, HeadTestRequest)
 """The last request for each pull request. It stays after its test."""
 MERGE_TESTS = FeatureTable("merge-tests", IssueId, tuple[MergeTest, ...])
 """The last tests of the merge of each pull request, oldest first."""
-USER_TESTS = FeatureTable("user-tests", IssueId, tuple[MergeTest, ...])
+DEPENDENT_TESTS = FeatureTable("user-tests", IssueId, tuple[MergeTest, ...])
 """For a library's pull request, the last test of each user outside its merge. The user's files come first."""
 MERGE_TEST_REGISTRATIONS = FeatureTable("merge-test-offers", str, MergeTestRegistration, whole=True)
 """The registration of each runner that waits for work, by ``profile/name``. One that has crashed is expected back."""
@@ -248,11 +248,11 @@ def has_changed_base(pull: IssueId, head: str, state: State) -> bool:
     return test_request.has_new_base or not is_same_base(test_request.base, find_base(pull, state))
 
 
-def list_tests_of_user(user: RepoId, state: State) -> list[MergeTest]:
-    """List the tests of the repository ``user`` with the pull requests of its libraries, newest first."""
-    tests = (test for row in USER_TESTS.of(state).values() for test in row if test.files[0].repo == user)
+def list_tests_of_dependent(dependent: RepoId, state: State) -> list[MergeTest]:
+    """List the tests of the repository ``dependent`` with the pull requests of its libraries, newest first."""
+    tests = (test for row in DEPENDENT_TESTS.of(state).values() for test in row if test.files[0].repo == dependent)
     return sorted(tests, key=lambda test: test.entry, reverse=True)
 
 
-def find_last_user_test_entry(user: RepoId, state: State) -> Index:
-    return max((test.entry for test in list_tests_of_user(user, state)), default=Index(0))
+def find_last_dependent_test_entry(dependent: RepoId, state: State) -> Index:
+    return max((test.entry for test in list_tests_of_dependent(dependent, state)), default=Index(0))

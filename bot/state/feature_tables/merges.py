@@ -7,7 +7,7 @@ from msgspec import field
 
 from bot.basics.record import Record, replace
 from bot.basics.vocabulary import ChangeReach, Index, Instant, IssueId, PinKind, RepoId
-from bot.record.pins import PinRehearsal
+from bot.record.pins import PinTestInstall
 from bot.record.policy import MergeMethod
 from bot.record.snapshots import Actor, hash_branch_name
 from bot.state.check_judge import UnstartedChecks
@@ -72,9 +72,9 @@ class MergeCause(StrEnum):
     TEST_CONFLICT = "test-conflict"
     """Its test has met a conflict. With an item, it conflicts with that pull request, in the files of the names."""
     PINS_FAILED = "pins-failed"
-    """The rehearsal of its pins has failed."""
+    """The test install of its pins has failed."""
     PINS_CHANGED = "pins-changed"
-    """A new rehearsal of its pins has found something that the request's list did not show."""
+    """A new test install of its pins has found something that the request's list did not show."""
     BRANCH_UNREAD = "branch-unread"
     """ecos has yet to read it. If a rate limit delays that, the note's only name is the time at which that ends."""
     WORK_REMOVED = "work-removed"
@@ -159,7 +159,7 @@ class MergeTestRequest(Record):
     """A dependency that is not among ``heads``, since the pull request will lack its change after both merges."""
 
 
-class OutsideUser(Record):
+class OutsideDependent(Record):
     """A repository that uses the library of a pull request, and that has none in the same merge."""
 
     repo: RepoId
@@ -174,7 +174,7 @@ class OutsideUser(Record):
     failures: NamedFailures | None = None
 
 
-class UserTestRequest(Record):
+class DependentTestRequest(Record):
     """The test of a user outside the merge, for which a library's pull request waits."""
 
     user: RepoId
@@ -202,8 +202,8 @@ class MergeNote(Record):
     """What the test has not compared, although the list did not name it."""
     failures: NamedFailures | None = None
     """What fails in the test, if its runner has named that."""
-    user_test: UserTestRequest | None = None
-    users: tuple[OutsideUser, ...] = ()
+    user_test: DependentTestRequest | None = None
+    users: tuple[OutsideDependent, ...] = ()
     """The users outside the merge whose tests have stopped it."""
     unstarted: UnstartedChecks | None = None
     """Those of the checks in ``names`` that never started."""
@@ -309,11 +309,11 @@ class RequestedPull(Record):
     """The commit that the merge left on ``base``."""
     dependents: tuple[IssueId, ...] = ()
     """The pull requests of the plan that needed this one when it was listed, also those that were left out."""
-    rehearsal: PinRehearsal | None = field(default=None, name="trial")
-    """The rehearsal of its pins that the requester was shown. The request covers these changes of packages."""
+    rehearsal: PinTestInstall | None = field(default=None, name="trial")
+    """The test install of its pins that the requester was shown. The request covers these changes of packages."""
     awaits_pins: bool = False
     """Whether it waits until each pin has moved. Otherwise one that needs a person stays, if the tests pass so."""
-    outside_users: tuple[OutsideUser, ...] = ()
+    outside_users: tuple[OutsideDependent, ...] = ()
     """Also those that are hidden from the requester."""
     spares_followers: bool = False
     """Whether users that follow the default branch are not tested, since the change cannot reach them."""
@@ -346,7 +346,7 @@ class RequestedPull(Record):
         return self.has_stopped and not self.is_tested_again
 
     @property
-    def is_mended(self) -> bool:
+    def is_fixed(self) -> bool:
         """Whether it has stopped, and nothing is known to stop a new request at this commit."""
         return self.recheck is not None and self.recheck.stage is MergeStage.WAITING
 
@@ -450,7 +450,7 @@ def find_request_to_show(pull: IssueId, state: State) -> tuple[MergeRequest, Req
 def drop_outdated_stop(requested: RequestedPull, request: MergeRequest, state: State) -> RequestedPull:
     """Return ``requested`` with its stop as it is now. All views of an ended request show this.
 
-    After a push, the stage is ``NEW_COMMIT``. If the cause is gone, the stage stays, and the result ``is_mended``.
+    After a push, the stage is ``NEW_COMMIT``. If the cause is gone, the stage stays, and the result ``is_fixed``.
     """
     if not requested.has_stopped or requested.stage is MergeStage.CANCELLED:
         return requested
@@ -462,6 +462,6 @@ def drop_outdated_stop(requested: RequestedPull, request: MergeRequest, state: S
         return requested
     return replace(
         requested,
-        stage=requested.stage if requested.is_mended else requested.recheck.stage,
+        stage=requested.stage if requested.is_fixed else requested.recheck.stage,
         note=requested.recheck.note,
     )

@@ -7,8 +7,8 @@ from msgspec import field
 
 from bot.basics.record import Record
 from bot.basics.vocabulary import Index, IssueId
-from bot.state.feature_tables.joint_runs import JointRunMember
 from bot.state.feature_tables.pushed_commits import PushedCommit
+from bot.state.feature_tables.shared_runs import SharedRunMember
 from bot.state.tables import FeatureTable
 
 
@@ -21,8 +21,8 @@ class PendingPush(Record):
     """The token of the attempt."""
     pushed: PushedCommit | None = field(name="delivery", default=None)
     """What the runner has announced, with the issue in place of the pull request. Older entries lack it."""
-    member: JointRunMember | None = None
-    """The issue's place in its joint run, which it loses when its attempt fails."""
+    member: SharedRunMember | None = None
+    """The issue's place in its shared run, which it loses when its attempt fails."""
     repaired_pull: IssueId | None = None
     """The pull request that the push repairs."""
     repaired_causes: tuple[str, ...] = ()

@@ -1,4 +1,4 @@
-"""The table of the reviews that hold all pull requests of a joint run against its plan.
+"""The table of the reviews that hold all pull requests of a shared run against its plan.
 
 ``features/agents/runs`` writes the table. A merge warns of objections, and is never held by them.
 """
@@ -36,7 +36,7 @@ class PlanReview(Record):
     profile: str
     stage: PlanReviewStage
     heads: PullHeads
-    """The open pull requests of the joint run, also those that the reviewer did not get."""
+    """The open pull requests of the shared run, also those that the reviewer did not get."""
     repos: tuple[RepoId, ...]
     """The repositories whose code the reviewer got."""
     name: str = ""

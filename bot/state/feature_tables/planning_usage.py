@@ -7,7 +7,7 @@ from bot.state.tables import FeatureTable
 
 
 class PlanningUsage(Record):
-    """What all splits of one plan have used, also those that failed, were rejected or answered a wish."""
+    """What all splits of one plan have used, also those that failed, were rejected or answered feedback."""
 
     time: int = 0
     """The time in milliseconds."""

@@ -1,7 +1,7 @@
 """The table of the tests that runners have passed on the commits of pull requests, and what follows for their pins.
 
 A sibling *stands in* if the tests used its code in place of the version that the commit pins. Such a pull
-request must have that pin moved, and pass without the stand-in, before it is merged.
+request must have that pin moved, and pass without the unmerged library, before it is merged.
 ``features/agents/runs`` writes the table.
 """
 
@@ -17,7 +17,7 @@ from bot.state.tables import FeatureTable
 MAX_RESULTS_PER_PULL = 200
 
 
-class UsedStandIn(Record):
+class UsedUnmergedLibrary(Record):
     """A library whose code took the place of a pinned package."""
 
     pin: LibraryPin
@@ -39,7 +39,7 @@ class CommitResult(Record):
     profile: str
     siblings: tuple[tuple[RepoId, str], ...] = ()
     """The repositories that lay beside the checkout, each with its commit."""
-    stand_ins: tuple[UsedStandIn, ...] = ()
+    stand_ins: tuple[UsedUnmergedLibrary, ...] = ()
     only_in_workspace: bool = False
     """Whether the tests passed only in the agent's workspace, since even the base fails in a fresh checkout."""
     moved_from: str = ""
@@ -55,13 +55,13 @@ class CommitResult(Record):
     is_remote: bool = False
     """Whether the runner had only an agent's token."""
     kept_pins: tuple[KeptPin, ...] = ()
-    """The pins that had a stand-in, and have not moved."""
+    """The pins that had an unmerged library, and have not moved."""
     stale_files: tuple[str, ...] = ()
     """The files that still name the old version of a moved pin."""
 
 
 class PinObstacle(Record):
-    """The reason why a runner could not make the commit ``head`` pass without its stand-ins."""
+    """The reason why a runner could not make the commit ``head`` pass without its unmerged libraries."""
 
     head: str
     stage: PinStage
@@ -120,31 +120,31 @@ def is_pinning_finished(pull: IssueId, result: CommitResult, state: State) -> bo
 
 
 def may_fail_for_old_pins(pull: IssueId, state: State) -> bool:
-    """Return whether the head of ``pull`` may need code that only its stand-ins had, and that CI lacks."""
+    """Return whether the head of ``pull`` may need code that only its unmerged libraries had, and that CI lacks."""
     head = state.head_commits.get(pull, "")
     own_result = find_commit_result(pull, head, state)
-    return bool(own_result.stand_ins if own_result else list_stand_ins(pull, head, state))
+    return bool(own_result.stand_ins if own_result else list_unmerged_libraries(pull, head, state))
 
 
-def find_result_with_stand_ins(pull: IssueId, head: str, state: State) -> CommitResult | None:
-    """Return the newest result of ``pull`` that needed stand-ins, unless the pins of ``head`` are settled.
+def find_result_with_unmerged_libraries(pull: IssueId, head: str, state: State) -> CommitResult | None:
+    """Return the newest result of ``pull`` that needed unmerged libraries, unless the pins of ``head`` are settled.
 
     While there is one, ``head`` may pin an old version of a library. No other code decides that.
     """
     own_result = find_commit_result(pull, head, state)
     if own_result is not None and is_pinning_finished(pull, own_result, state):
         return None
-    return find_last_result_with_stand_ins(pull, state)
+    return find_last_result_with_unmerged_libraries(pull, state)
 
 
-def find_last_result_with_stand_ins(pull: IssueId, state: State) -> CommitResult | None:
+def find_last_result_with_unmerged_libraries(pull: IssueId, state: State) -> CommitResult | None:
     newest_first = reversed(get_pull_tests(pull, state).results)
     return next((result for result in newest_first if result.stand_ins), None)
 
 
-def list_stand_ins(pull: IssueId, head: str, state: State) -> tuple[UsedStandIn, ...]:
-    """List the stand-ins without which ``head`` has not passed yet."""
-    result = find_result_with_stand_ins(pull, head, state)
+def list_unmerged_libraries(pull: IssueId, head: str, state: State) -> tuple[UsedUnmergedLibrary, ...]:
+    """List the unmerged libraries without which ``head`` has not passed yet."""
+    result = find_result_with_unmerged_libraries(pull, head, state)
     return result.stand_ins if result else ()
 
 
@@ -152,14 +152,14 @@ def list_unmoved_pins(pull: IssueId, head: str, state: State) -> tuple[LibraryPi
     """List the pins that a new request to merge ``head`` is about, also those that the running one has kept."""
     own_result = find_commit_result(pull, head, state)
     has_moved_all = own_result is not None and not (own_result.stand_ins or own_result.kept_pins)
-    result = None if has_moved_all else find_last_result_with_stand_ins(pull, state)
-    return tuple(stand_in.pin for stand_in in result.stand_ins) if result else ()
+    result = None if has_moved_all else find_last_result_with_unmerged_libraries(pull, state)
+    return tuple(unmerged_library.pin for unmerged_library in result.stand_ins) if result else ()
 
 
 def find_pin_obstacle(pull: IssueId, head: str, state: State) -> PinObstacle | None:
     """Return what keeps ``head`` from passing without its stand-ins. A new request to merge asks for a new try."""
     obstacle = get_pull_tests(pull, state).obstacle
-    if obstacle is None or obstacle.head != head or not list_stand_ins(pull, head, state):
+    if obstacle is None or obstacle.head != head or not list_unmerged_libraries(pull, head, state):
         return None
     is_asked_again = any(
         request.entry > obstacle.entry and requested.pull == pull
@@ -170,11 +170,13 @@ def find_pin_obstacle(pull: IssueId, head: str, state: State) -> PinObstacle | N
 
 
 def find_pin_stage(pull: IssueId, head: str, state: State) -> PinStage | None:
-    """Return how far ``head`` is from passing without stand-ins, or ``None`` if it needs none."""
-    stand_ins = list_stand_ins(pull, head, state)
-    if not stand_ins:
+    """Return how far ``head`` is from passing without unmerged libraries, or ``None`` if it needs none."""
+    unmerged_libraries = list_unmerged_libraries(pull, head, state)
+    if not unmerged_libraries:
         return None
-    needed_pulls = (state.items.get(needed) for stand_in in stand_ins for needed in stand_in.pulls)
+    needed_pulls = (
+        state.items.get(needed) for unmerged_library in unmerged_libraries for needed in unmerged_library.pulls
+    )
     needed_states = {needed.state if needed else ItemState.OPEN for needed in needed_pulls}
     # After a rejection, only a person's request says that the work is wanted all the same.
     is_rejected = ItemState.CLOSED in needed_states and not is_awaiting_merge(pull, state)
@@ -185,6 +187,6 @@ def find_pin_stage(pull: IssueId, head: str, state: State) -> PinStage | None:
 
 
 def find_pin_result(pull: IssueId, state: State) -> CommitResult | None:
-    """Return the newest result of ``pull`` if it had no stand-ins. It says which pins have moved or stayed."""
+    """Return the newest result of ``pull`` if it had no unmerged libraries. It says which pins have moved or stayed."""
     results = get_pull_tests(pull, state).results
     return results[-1] if results and not results[-1].stand_ins else None

@@ -32,7 +32,7 @@ class PushedCommit(Record):
     restored_commits: tuple[str, ...] = ()
     """The commits of ``pull`` whose earlier tests pass again on this one."""
     repairs_whole_pull: bool = False
-    """Whether it stays in a joint pull request when its issue is dropped."""
+    """Whether it stays in a shared pull request when its issue is dropped."""
     starts_over: bool = False
     """Whether the earlier work on the issue had been taken out."""
     sources: tuple[RepoId, ...] = ()

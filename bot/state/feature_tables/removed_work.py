@@ -2,7 +2,7 @@
 
 from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId
-from bot.state.feature_tables.joint_runs import JointRunMember
+from bot.state.feature_tables.shared_runs import SharedRunMember
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 
@@ -11,8 +11,8 @@ class RemovedWork(Record):
     """The record that the branch of ``pull`` no longer has the work that a runner pushed for an issue."""
 
     pull: IssueId
-    member: JointRunMember | None = None
-    """The place that the issue had in a joint run, and gets back with its work."""
+    member: SharedRunMember | None = None
+    """The place that the issue had in a shared run, and gets back with its work."""
     commits: tuple[str, ...] = ()
     """The commits of the branch that still name the issue."""
     is_released: bool = False

@@ -4,7 +4,7 @@ from sys import maxsize
 from typing import NamedTuple
 
 from bot.basics.vocabulary import Instant, IssueId, ItemKind, ItemState
-from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
+from bot.record.clients import FEEDBACK_REASONS, AgentAttemptEnding
 from bot.record.snapshots import RunSnapshot
 from bot.state.feature_tables.attempts import AGENT_RUNS, find_intervention_reason
 from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_failed_head_runs
@@ -14,12 +14,6 @@ from bot.state.feature_tables.claims import (
     list_issues_closed_by,
 )
 from bot.state.feature_tables.holds import find_open_question
-from bot.state.feature_tables.joint_runs import (
-    JOINT_RUN_MEMBERS,
-    find_joined_pull,
-    list_pull_members,
-    may_need_unmerged_work,
-)
 from bot.state.feature_tables.pull_tests import may_fail_for_old_pins
 from bot.state.feature_tables.repairs import (
     RepairReason,
@@ -28,6 +22,12 @@ from bot.state.feature_tables.repairs import (
     is_agent_pull,
     is_persons_pull,
     is_push_allowed,
+)
+from bot.state.feature_tables.shared_runs import (
+    SHARED_RUN_MEMBERS,
+    find_joined_pull,
+    list_pull_members,
+    may_need_unmerged_work,
 )
 from bot.state.model import State
 
@@ -44,7 +44,7 @@ class RepairCause(NamedTuple):
     at: Instant
 
 
-def takes_remarks(pull: IssueId, state: State) -> bool:
+def takes_feedback(pull: IssueId, state: State) -> bool:
     """Return whether ``pull`` is an agent's, and goes back to an agent for any remark."""
     return is_agent_pull(pull, state) and find_issue_for_repair(pull, state) is not None
 
@@ -97,15 +97,15 @@ def list_repair_causes(pull: IssueId, state: State) -> list[RepairCause]:
 def list_open_repair_requests(pull: IssueId, state: State) -> list[Request]:
     """List the requests to change ``pull`` that no commit has answered yet.
 
-    In a joint run only a repair answers a request, since other issues push commits too.
+    In a shared run only a repair answers a request, since other issues push commits too.
     """
     head = state.head_commits.get(pull)
     requests = get_repair_state(pull, state).requests
-    is_joint = bool(requests and list_pull_members(pull, state))
+    is_shared = bool(requests and list_pull_members(pull, state))
     return [
         request
         for request in requests
-        if not request.heads or head in request.heads or (is_joint and request.flaw is not RepairReason.CONFLICTS)
+        if not request.heads or head in request.heads or (is_shared and request.flaw is not RepairReason.CONFLICTS)
     ]
 
 
@@ -121,7 +121,10 @@ def list_postponed_requests(pull: IssueId, issue: IssueId, state: State) -> list
     handed = get_repair_state(pull, state).handed
     is_for_one_issue = bool(others) and any(request.issue == issue for request in requests)
     begun_by_others = {
-        (reason, at) for other in others for reason, at in _list_begun_causes(other, state) if reason in REMARK_REASONS
+        (reason, at)
+        for other in others
+        for reason, at in _list_begun_causes(other, state)
+        if reason in FEEDBACK_REASONS
     }
     return [
         request
@@ -185,7 +188,7 @@ def find_issue_for_repair(pull: IssueId, state: State) -> IssueId | None:
 
     def compute_sort_key(item: IssueId) -> tuple[bool, bool, int, int, bool, bool, IssueId]:
         claim = claims.get(item)
-        member = JOINT_RUN_MEMBERS.of(state).get(item)
+        member = SHARED_RUN_MEMBERS.of(state).get(item)
         is_repairing = claim is not None and claim.is_repairing and claim.pull == pull
         join_token = member.token if member and member.pull == pull else maxsize
         return (

@@ -19,7 +19,7 @@ from bot.state.feature_tables.claims import (
     find_closing_items,
     get_stored_marks,
 )
-from bot.state.feature_tables.joint_runs import (
+from bot.state.feature_tables.shared_runs import (
     list_pull_members,
 )
 from bot.state.model import State
@@ -43,7 +43,7 @@ class RepairReason(StrEnum):
 
 
 class LinePlace(Record):
-    """The line of a diff that a remark is about."""
+    """The line of a diff that feedback is about."""
 
     commit: str
     """The commit at which the diff ends."""
@@ -79,7 +79,7 @@ class Request(Record):
     wish: RepairInstruction | None = None
     by_agent: bool = False
     issue: IssueId | None = None
-    """The issue of a joint pull request that the request names, or was written on."""
+    """The issue of a shared pull request that the request names, or was written on."""
     login: str = ""
     """Who asked."""
     text: TextId | None = None

@@ -3,7 +3,7 @@
 from typing import NamedTuple
 
 from bot.basics.vocabulary import IssueId
-from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
+from bot.record.clients import FEEDBACK_REASONS, AgentAttemptEnding
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
 from bot.state.feature_tables.claims import list_issues_closed_by
 from bot.state.feature_tables.repairs import MAX_CLOCK_SKEW_MS
@@ -35,9 +35,9 @@ def list_standing_replies(pull: IssueId, state: State) -> list[AgentReply]:
 
 
 def _was_changed_since(reply: AgentReply, state: State) -> bool:
-    """Return whether a later remark on the issue has led to a change."""
+    """Return whether a later feedback on the issue has led to a change."""
     return any(
-        attempt.token > reply.attempt.token and not REMARK_REASONS.isdisjoint(attempt.repairs)
+        attempt.token > reply.attempt.token and not FEEDBACK_REASONS.isdisjoint(attempt.repairs)
         for attempt in AGENT_RUNS.of(state)[reply.issue].attempts
         if attempt.ending is AgentAttemptEnding.PULL_REQUEST and not (attempt.reply or attempt.broke_off)
     )

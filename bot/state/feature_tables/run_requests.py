@@ -8,7 +8,7 @@ from functools import lru_cache
 
 from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId
-from bot.record.looks import CopyTask
+from bot.record.previews import CopyTask
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import has_label
 from bot.state.feature_tables.attempts import are_in_one_chain

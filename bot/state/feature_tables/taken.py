@@ -10,8 +10,8 @@ from bot.state.feature_tables.claims import (
     find_closing_pull,
     get_stored_marks,
 )
-from bot.state.feature_tables.joint_runs import find_joined_pull, has_state
 from bot.state.feature_tables.repairs import name_pull_maker
+from bot.state.feature_tables.shared_runs import find_joined_pull, has_state
 from bot.state.model import State
 
 

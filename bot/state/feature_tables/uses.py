@@ -75,14 +75,14 @@ def find_users(state: State, libraries: Iterable[RepoId], among: Container[RepoI
 
     With ``among``, the uses of all other repositories are ignored.
     """
-    users_by_library = defaultdict[RepoId, list[RepoId]](list)
+    dependents_by_library = defaultdict[RepoId, list[RepoId]](list)
     for use in list_uses(state):
         if among is None or use.user in among:
-            users_by_library[use.library].append(use.user)
+            dependents_by_library[use.library].append(use.user)
     reached = list(libraries)
     library_count = len(reached)
     for repo in reached:  # The list grows meanwhile.
-        reached += [user for user in dict.fromkeys(users_by_library[repo]) if user not in reached]
+        reached += [user for user in dict.fromkeys(dependents_by_library[repo]) if user not in reached]
     return reached[library_count:]
 
 

@@ -160,10 +160,10 @@ def _is_either_or_list(members: Sequence[GroupMember], text: str) -> bool:
         _LIST_SEPARATOR.fullmatch(text, member.end, next_member.begin) for member, next_member in pairwise(members)
     )
     joints = [match["joint"] if match else "" for match in separators]
-    or_flags = [bool(_OR.search(joint)) for joint in joints]
+    or_flags = [bool(_OR.search(shared)) for shared in joints]
     if one_of:
-        return all(joint.strip() in (",", "/", "") or _OR.search(joint) for joint in joints[:-1])
-    listed = (joint.strip() == "," or has_or for joint, has_or in zip(joints, or_flags, strict=True))
+        return all(shared.strip() in (",", "/", "") or _OR.search(shared) for shared in joints[:-1])
+    listed = (shared.strip() == "," or has_or for shared, has_or in zip(joints, or_flags, strict=True))
     return or_flags[-1] and all(listed)
 
 

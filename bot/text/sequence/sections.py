@@ -106,8 +106,8 @@ class SectionTree:
         self.passages.append(LineOrCellPassage(text, line.start, line.end, section, is_title))
 
     def _introduces_list(self, line: VisibleLine) -> bool:
-        has_remark = _BOLD_WITH_REMARK.match(self._source, line.start, line.end)
-        return bool(has_remark) or is_list_introduction(line, self._source)
+        has_feedback = _BOLD_WITH_REMARK.match(self._source, line.start, line.end)
+        return bool(has_feedback) or is_list_introduction(line, self._source)
 
     def _add_table(self, table: Sequence[Sequence[VisibleLine]]) -> None:
         self._close_sections(_LABEL_LEVEL + 1)

@@ -39,7 +39,7 @@ def draft_lock(request: MoveRequest, releases: Mapping[str, str]) -> tuple[str, 
 def _adopt_tried_entries(
     current: Sequence[LockEntry], tried: Sequence[LockEntry], targets: Sequence[MoveTarget]
 ) -> list[LockEntry]:
-    """Return the entries with the versions of a rehearsal, but without its local builds and scratch commits."""
+    """Return the entries with the versions of a test install, but without its local builds and scratch commits."""
     resolved = {entry.name for entry in tried if entry.is_from_registry}
     resolved -= {entry.name for entry in tried if not entry.source}
     entries = [entry for entry in current if not (entry.is_from_registry and entry.name in resolved)]

@@ -11,14 +11,14 @@ from bot.toolchains.cargo.workspace import list_declared, map_crates
 from bot.toolchains.project_command import Command
 from bot.toolchains.source_files import SET_UP
 from bot.toolchains.sources import ALL_PACKAGES, Source, refuse_link
-from bot.toolchains.toolchain import LinkRequest, ProjectFiles, StandIn
+from bot.toolchains.toolchain import LinkRequest, ProjectFiles, UnmergedLibrary
 from bot.toolchains.unchecked import as_table, get_text, parse_toml
 
 _SETTINGS_FILES = (MANIFEST, ".cargo/config.toml", ".cargo/config")
 _ADVICE = "Give the address among the library's dependencies, or repeat that setting in this project."
 
 
-def refuse_lost_sources(request: LinkRequest, stand_in: StandIn) -> Command:
+def refuse_lost_sources(request: LinkRequest, unmerged_library: UnmergedLibrary) -> Command:
     """Return a command that fails if the link would take a namesake from the registry, and else none."""
     files = request.files
     in_root = {path: files.texts.get(path, "") for path in _SETTINGS_FILES}
@@ -26,18 +26,18 @@ def refuse_lost_sources(request: LinkRequest, stand_in: StandIn) -> Command:
     settled = {other.pin.package for other in request.stand_ins}
     lost = [
         source
-        for source, setting in _iter_settings(stand_in.library.settings)
+        for source, setting in _iter_settings(unmerged_library.library.settings)
         if setting not in repeated and source.packages not in settled
     ]
-    if re.search(r"--config\b|CARGO_(?:HOME|SOURCE|REGISTRIES)", stand_in.library.settings.get(SET_UP, "")):
+    if re.search(r"--config\b|CARGO_(?:HOME|SOURCE|REGISTRIES)", unmerged_library.library.settings.get(SET_UP, "")):
         lost.append(Source(SET_UP))
     if not lost:
         return ()
-    new = {item.crate for item in _list_needed(stand_in) if item.crate not in settled and _is_new(files, item)}
+    new = {item.crate for item in _list_needed(unmerged_library) if item.crate not in settled and _is_new(files, item)}
     # Each new crate may bring any other one along.
     known = {entry.name for entry in list_entries(files.texts.get(LOCK_FILE, "")) if entry.is_from_registry}
     places = [source.place for source in lost if source.packages in new or source.packages not in known]
-    return refuse_link(stand_in.pin.package, new, places, _ADVICE) if new and places else ()
+    return refuse_link(unmerged_library.pin.package, new, places, _ADVICE) if new and places else ()
 
 
 def _iter_settings(texts: Mapping[str, str]) -> Iterator[tuple[Source, object]]:
@@ -56,11 +56,11 @@ def _iter_settings(texts: Mapping[str, str]) -> Iterator[tuple[Source, object]]:
                     yield Source(path, ALL_PACKAGES), (key, document[key])
 
 
-def _list_needed(stand_in: StandIn) -> list[Declaration]:
+def _list_needed(unmerged_library: UnmergedLibrary) -> list[Declaration]:
     """List what the crate takes from outside its repository, also through other crates there."""
-    crates = map_crates(stand_in.library.files)
+    crates = map_crates(unmerged_library.library.files)
     needed = []
-    reached = [name for name, crate in crates.items() if crate.folder == stand_in.pin.folder]
+    reached = [name for name, crate in crates.items() if crate.folder == unmerged_library.pin.folder]
     for name in reached:
         for item in crates[name].dependencies:
             if "path" not in item.settings or item.crate not in crates:

@@ -122,7 +122,7 @@ def _set_text(table: MutableMapping[str, Any], key: str, value: str) -> None:
 
 
 def add_patch(text: str, registry: str, crate: str, folder: str) -> str:
-    """Return a manifest for a rehearsal, in which ``folder`` takes the place of the ``crate`` from ``registry``."""
+    """Return a manifest for a test install, in which ``folder`` takes the place of the ``crate`` from ``registry``."""
     manifest = parse_toml(text)
     patches = {**as_table(manifest, "patch", registry), crate: {"path": folder}}
     return format_toml({**manifest, "patch": {**as_table(manifest, "patch"), registry: patches}})

@@ -26,14 +26,14 @@ def prepare_module_moves(request: MoveRequest) -> PinMove:
     if not modules:
         return PinMove(refusals=refusals)
     commands = [command for folder, file in modules.items() for command in _iter_commands(folder, file, targets)]
-    # This adds what the libraries' other packages import, and drops the checksums of a rehearsal's commits.
+    # This adds what the libraries' other packages import, and drops the checksums of a test install's commits.
     commands += (_build_command(folder, "mod", "tidy") for folder in modules)
     has_workspace = WORKSPACE_FILE in request.files.texts
     if has_workspace:
         commands.append(("go", "work", "use"))  # It raises the workspace's version of Go to that of its modules.
     if "vendor" in request.files.names:
         commands.append(("go", "work" if has_workspace else "mod", "vendor"))
-    # Go takes the lowest versions that fit, so only the checksums of a rehearsal need to be kept.
+    # Go takes the lowest versions that fit, so only the checksums of a test install need to be kept.
     checksum_paths = {posixpath.normpath(f"{folder}/{CHECKSUM_FILE}") for folder in modules}
     return PinMove(
         edits={path: text for path, text in request.tried_locks.items() if path in checksum_paths},

@@ -81,23 +81,26 @@ class Go(Toolchain):
         return _find_pins([required], ModuleFile(), library)
 
     def prepare_link(self, request: LinkRequest) -> Link:
-        for stand_in in request.stand_ins:
-            if refusal := refuse_lost_sources(request, stand_in):
+        for unmerged_library in request.stand_ins:
+            if refusal := refuse_lost_sources(request, unmerged_library):
                 return Link(commands=(refusal,), may_lose_sources=True)
         modules = read_modules(request.files)
         workspace = read_file(request.files, WORKSPACE_FILE)
         # The settings of a module count for nothing in a workspace, so this one repeats them.
         settings = workspace if workspace.others else modules.get(".", workspace)
         libraries = [
-            read_file(stand_in.library.files, posixpath.join(stand_in.pin.folder, MANIFEST))
-            for stand_in in request.stand_ins
+            read_file(unmerged_library.library.files, posixpath.join(unmerged_library.pin.folder, MANIFEST))
+            for unmerged_library in request.stand_ins
         ]
         versions = [file.get_value("go") for file in (workspace, *modules.values(), *libraries)]
         lines = [f"go {max(_FIRST_GO_WITH_WORKSPACES, *versions, key=read_go_version)}"]
         for verb in ("toolchain", "godebug"):
             lines += (f"{verb} {value}" for value in settings.list_values(verb))
         lines += (f"use {_quote(request.tree / folder)}" for folder in modules)
-        linked = {stand_in.pin.package: stand_in.folder / stand_in.pin.folder for stand_in in request.stand_ins}
+        linked = {
+            unmerged_library.pin.package: unmerged_library.folder / unmerged_library.pin.folder
+            for unmerged_library in request.stand_ins
+        }
         lines += (f"replace {module} => {_quote(folder)}" for module, folder in linked.items())
         for entry in workspace.replacements:
             if entry.module not in linked:

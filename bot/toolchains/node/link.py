@@ -14,7 +14,16 @@ from bot.toolchains.node.shipped_scripts import read_shipped_script
 from bot.toolchains.node.specifiers import VERSION_PATTERN
 from bot.toolchains.project_command import Command
 from bot.toolchains.sources import Source, may_lose_any
-from bot.toolchains.toolchain import LINKS_FOLDER, Build, Link, LinkRequest, Pin, StandIn, Toolchain, locate_build
+from bot.toolchains.toolchain import (
+    LINKS_FOLDER,
+    Build,
+    Link,
+    LinkRequest,
+    Pin,
+    Toolchain,
+    UnmergedLibrary,
+    locate_build,
+)
 from bot.toolchains.unchecked import Table, as_table, get_text
 
 _SCRIPT = f"{LINKS_FOLDER}/node/link.cjs"
@@ -29,22 +38,28 @@ def prepare_script_link(
     *,
     list_exceptions: Callable[[Pin], list[str]],
 ) -> Link:
-    """Return the link that builds each stand-in, and installs it with the program of ``toolchain``.
+    """Return the link that builds each unmerged library, and installs it with the program of ``toolchain``.
 
     ``members`` are the manifests of the workspace's members. ``list_exceptions`` names the places that keep their own
     version of a package, as the script expects them.
     """
     options = list_link_options(toolchain, request.setup)
-    sources = {stand_in.pin.package: list_named_sources(stand_in) for stand_in in request.stand_ins}
+    sources = {
+        unmerged_library.pin.package: list_named_sources(unmerged_library) for unmerged_library in request.stand_ins
+    }
     recipes = {
-        stand_in.pin.package: _write_recipe(stand_in, request.stand_ins, options, sources[stand_in.pin.package])
-        for stand_in in request.stand_ins
+        unmerged_library.pin.package: _write_recipe(
+            unmerged_library, request.stand_ins, options, sources[unmerged_library.pin.package]
+        )
+        for unmerged_library in request.stand_ins
     }
     builds = {
-        stand_in.pin.package: _prepare_build(stand_in, request.stand_ins, recipes) for stand_in in request.stand_ins
+        unmerged_library.pin.package: _prepare_build(unmerged_library, request.stand_ins, recipes)
+        for unmerged_library in request.stand_ins
     }
-    stand_ins = [
-        {**recipes[stand_in.pin.package], "exceptions": list_exceptions(stand_in.pin)} for stand_in in request.stand_ins
+    unmerged_libraries = [
+        {**recipes[unmerged_library.pin.package], "exceptions": list_exceptions(unmerged_library.pin)}
+        for unmerged_library in request.stand_ins
     ]
     of_others = [source for named in sources.values() for source in named if source.packages not in recipes]
     # If the project turns out to have these registries, a check needs no archive.
@@ -57,7 +72,7 @@ def prepare_script_link(
     postpones = bool(installs) and IGNORE_SCRIPTS not in options and any(map(_has_install_script, manifests))
     scripts = "postponed" if postpones else "as-usual"
     return Link(
-        files=_list_script_files(stand_ins),
+        files=_list_script_files(unmerged_libraries),
         commands=(("node", _SCRIPT, toolchain.name, "no-install" if request.is_like_pins else scripts, *options),),
         variables=variables,
         replaced_setup={command: (*command, IGNORE_SCRIPTS) for command in installs if postpones},
@@ -67,38 +82,43 @@ def prepare_script_link(
 
 
 def _write_recipe(
-    stand_in: StandIn, stand_ins: Sequence[StandIn], options: Iterable[str], sources: Sequence[Source]
+    unmerged_library: UnmergedLibrary,
+    unmerged_libraries: Sequence[UnmergedLibrary],
+    options: Iterable[str],
+    sources: Sequence[Source],
 ) -> Table:
-    """Return what the script must know to build ``stand_in``."""
-    steps = prepare_build_steps(stand_in, stand_ins)
+    """Return what the script must know to build ``unmerged_library``."""
+    steps = prepare_build_steps(unmerged_library, unmerged_libraries)
     return {
-        "name": stand_in.pin.package,
-        "packageName": get_text(read_manifest(stand_in.package_files), "name"),
-        "folder": f"../{stand_in.folder.name}",
-        "subfolder": stand_in.pin.folder,
+        "name": unmerged_library.pin.package,
+        "packageName": get_text(read_manifest(unmerged_library.package_files), "name"),
+        "folder": f"../{unmerged_library.folder.name}",
+        "subfolder": unmerged_library.pin.folder,
         "installFolder": steps.install_folder,
         "buildFolders": steps.build_folders,
         "needs": steps.needs,
         "options": [option for option in options if _BUILD_OPTION_PATTERN.match(option)],
-        "archiveFolder": locate_build(stand_in.pin.package),
+        "archiveFolder": locate_build(unmerged_library.pin.package),
         "sources": [asdict(source) for source in sources],
         "buildRegistries": [asdict(source) for source in choose_build_registries(sources)],
     }
 
 
-def _prepare_build(stand_in: StandIn, stand_ins: Sequence[StandIn], recipes: Mapping[str, Table]) -> Build:
-    needs = prepare_build_steps(stand_in, stand_ins).needs
+def _prepare_build(
+    unmerged_library: UnmergedLibrary, unmerged_libraries: Sequence[UnmergedLibrary], recipes: Mapping[str, Table]
+) -> Build:
+    needs = prepare_build_steps(unmerged_library, unmerged_libraries).needs
     return Build(
-        files=_list_script_files([recipes[package] for package in (stand_in.pin.package, *needs)]),
-        command=("node", _SCRIPT, "build", stand_in.pin.package),
+        files=_list_script_files([recipes[package] for package in (unmerged_library.pin.package, *needs)]),
+        command=("node", _SCRIPT, "build", unmerged_library.pin.package),
         needs=tuple(needs),
     )
 
 
-def _list_script_files(stand_ins: Sequence[Table]) -> dict[str, str]:
+def _list_script_files(unmerged_libraries: Sequence[Table]) -> dict[str, str]:
     return {
         **read_shipped_script(_SCRIPT, "sources.cjs"),
-        f"{LINKS_FOLDER}/node/stand-ins.json": json.dumps(stand_ins, indent=2),
+        f"{LINKS_FOLDER}/node/stand-ins.json": json.dumps(unmerged_libraries, indent=2),
     }
 
 

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from bot.basics.record import Record
 from bot.toolchains.node.link_sources import read_all_members
 from bot.toolchains.node.package_json import list_dependencies, read_manifest
-from bot.toolchains.toolchain import StandIn
+from bot.toolchains.toolchain import UnmergedLibrary
 from bot.toolchains.unchecked import Table, as_table, get_text
 
 
@@ -19,16 +19,16 @@ class BuildSteps(Record):
     """The packages of other siblings that stand in during the build."""
 
 
-def prepare_build_steps(stand_in: StandIn, stand_ins: Sequence[StandIn]) -> BuildSteps:
-    files = stand_in.library.files
-    folder = stand_in.pin.folder
+def prepare_build_steps(unmerged_library: UnmergedLibrary, unmerged_libraries: Sequence[UnmergedLibrary]) -> BuildSteps:
+    files = unmerged_library.library.files
+    folder = unmerged_library.pin.folder
     manifests = read_all_members(files) | {"": read_manifest(files)}
     install_folder = "" if folder in manifests else folder
     if install_folder:
-        manifests = {folder: read_manifest(stand_in.package_files)}
+        manifests = {folder: read_manifest(unmerged_library.package_files)}
     with_script = {path for path, manifest in manifests.items() if get_text(as_table(manifest, "scripts"), "build")}
     folders = _sort_members(folder, manifests, set()) if folder and folder in with_script else [install_folder]
-    others = [other for other in stand_ins if other.library.repository != stand_in.library.repository]
+    others = [other for other in unmerged_libraries if other.library.repository != unmerged_library.library.repository]
     return BuildSteps(
         install_folder=install_folder,
         build_folders=[path for path in folders if path in with_script],
@@ -47,9 +47,12 @@ def _sort_members(folder: str, manifests: Mapping[str, Table], seen: set[str]) -
     return [*ordered, folder]
 
 
-def _list_needs(manifests: Iterable[Table], stand_ins: Iterable[StandIn]) -> list[str]:
-    """Return those of ``stand_ins`` that an install of ``manifests`` brings, also through one another."""
-    offered = {stand_in.pin.package: read_manifest(stand_in.package_files) for stand_in in stand_ins}
+def _list_needs(manifests: Iterable[Table], unmerged_libraries: Iterable[UnmergedLibrary]) -> list[str]:
+    """Return those of ``unmerged_libraries`` that an install of ``manifests`` brings, also through one another."""
+    offered = {
+        unmerged_library.pin.package: read_manifest(unmerged_library.package_files)
+        for unmerged_library in unmerged_libraries
+    }
     needs = set()
     waiting = list(manifests)
     while waiting:

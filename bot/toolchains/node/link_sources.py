@@ -13,7 +13,7 @@ from bot.toolchains.node.specifiers import is_range
 from bot.toolchains.project_folders import enter_folder, list_parents
 from bot.toolchains.source_files import SET_UP, iter_lines
 from bot.toolchains.sources import ALL_PACKAGES, Source, list_index_sources
-from bot.toolchains.toolchain import ProjectFiles, ResolvedPackage, StandIn
+from bot.toolchains.toolchain import ProjectFiles, ResolvedPackage, UnmergedLibrary
 from bot.toolchains.unchecked import Table, as_table, get_text, parse_toml, parse_yaml
 
 _SCOPE = r"(?:(@[\w.-]+):)?"
@@ -42,18 +42,18 @@ def read_all_members(library: ProjectFiles) -> dict[str, Table]:
     return read_workspace_members(library) | read_members(library, settings.get("packages"))
 
 
-def list_named_sources(stand_in: StandIn) -> list[Source]:
-    """List the sources of ``stand_in``. Those of the nearest file come first."""
-    settings = stand_in.library.settings
-    owner = stand_in.library.repository.partition("/")[0]
+def list_named_sources(unmerged_library: UnmergedLibrary) -> list[Source]:
+    """List the sources of ``unmerged_library``. Those of the nearest file come first."""
+    settings = unmerged_library.library.settings
+    owner = unmerged_library.library.repository.partition("/")[0]
     sources: list[Source] = []
     for path in sorted(settings, key=lambda path: (path != SET_UP, -path.count("/"), path)):
         sources += _iter_file_sources(path, settings[path], owner)
-    for folder in (stand_in.pin.folder, *list_parents(stand_in.pin.folder)):
-        for member, manifest in read_all_members(enter_folder(stand_in.library.files, folder)).items():
+    for folder in (unmerged_library.pin.folder, *list_parents(unmerged_library.pin.folder)):
+        for member, manifest in read_all_members(enter_folder(unmerged_library.library.files, folder)).items():
             path = posixpath.join(folder, member, MANIFEST)
             sources += (Source(path, get_text(manifest, "name")), *_iter_redirections(path, manifest))
-    return [source for source in dict.fromkeys(sources) if source.packages not in ("", stand_in.pin.package)]
+    return [source for source in dict.fromkeys(sources) if source.packages not in ("", unmerged_library.pin.package)]
 
 
 def choose_build_registries(sources: Iterable[Source]) -> list[Source]:

@@ -110,8 +110,8 @@ class Pnpm(Toolchain):
 
         members = read_members(request.files, read_settings(request.files).get("packages"))
         link = prepare_script_link(self, request, members, list_exceptions=list_exceptions)
-        for stand_in in request.stand_ins:
-            if refusal := _refuse_override(request.files, stand_in.pin.package):
+        for unmerged_library in request.stand_ins:
+            if refusal := _refuse_override(request.files, unmerged_library.pin.package):
                 return replace(link, commands=build_refusal(refusal))
         return link
 

@@ -99,7 +99,7 @@ def unlock_packages(text: str, old_text: str, is_unlocked: Callable[[ResolvedPac
         # With other overrides than the project's, pnpm reads the manifests of the dependents again.
         "overrides": {**as_table(old, "overrides"), **{row.package.name: "file:unlocked" for row in unlocked}},
         "importers": {key: omit_unlocked(f"./{key}", entry) for key, entry in as_table(lock, "importers").items()},
-        # The overrides of a rehearsal have changed the peers in these entries.
+        # The overrides of a test install have changed the peers in these entries.
         "packages": {
             key: as_table(old, "packages").get(key, entry)
             for key, entry in omit_keys(as_table(lock, "packages"), keys).items()

@@ -135,7 +135,7 @@ def _has_harmful_verb(call: Call, program: str, operands: list[str]) -> bool:
         is_unknown_target = program == "rsync" and "$" in "".join(operands[-1:])
         return is_unknown_target or any(map(_OUTSIDE_PATH.match, operands))
     if program == "pre-commit":
-        # Most of its usual hooks mend what they find.
+        # Most of its usual hooks fix what they find.
         return len(operands) < 2 or not classify_name(operands[1])
     if program == "vite":
         return "build" not in operands

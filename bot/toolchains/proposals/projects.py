@@ -93,7 +93,7 @@ def _list_folder_checks(texts: Mapping[str, str]) -> Iterator[Check]:
     tasks["nox"] = [*read_nox_sessions(texts.get(NOX_FILE, ""))]
     for program in sorted(tasks, key=lambda name: name == "pre-commit"):
         for check in list_named_checks((program, *PYTHON_RUNNERS.get(program, ())), tasks[program]):
-            # The tests run in the project's own environment, which has the stand-ins.
+            # The tests run in the project's own environment, which has the unmerged libraries.
             if program not in ("tox", "nox") or check.kind not in (CheckKind.TESTS, CheckKind.BUILD):
                 yield check
 

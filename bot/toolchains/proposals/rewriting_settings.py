@@ -11,7 +11,7 @@ from bot.toolchains.suites.change import CommitFiles
 
 
 class _Setting(NamedTuple):
-    """How a linter is told to mend what it finds."""
+    """How a linter is told to fix what it finds."""
 
     file_names: tuple[str, ...]
     pattern: str = r"""(?<![\w-])fix(?:-only)?["']? *[=:] *true"""

@@ -196,7 +196,7 @@ def _list_candidates(
         if check.kind is CheckKind.FORMAT and not asks_only_to_check(calls):
             continue
         runs = list_tool_runs(calls)
-        # tox and nox would run the tests without the stand-ins, and hide their names.
+        # tox and nox would run the tests without the unmerged libraries, and hide their names.
         if any(run.is_test for run in runs) and any(get_program(call) in ("tox", "nox") for call in calls):
             continue
         if not (runs and all(_can_start(call, has_program) for call in calls) and tracer.is_harmless(command)):

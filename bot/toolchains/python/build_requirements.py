@@ -5,7 +5,7 @@ import re
 
 from bot.toolchains.python.pins import select_manifests
 from bot.toolchains.python.requirements import NAME_PATTERN, find_setup_arguments, normalize_name
-from bot.toolchains.toolchain import StandIn
+from bot.toolchains.toolchain import UnmergedLibrary
 from bot.toolchains.unchecked import Table, as_list, as_table, parse_toml
 
 _BUILD_TOOLS = {
@@ -19,9 +19,9 @@ _BUILD_TOOLS = {
 _COMPUTED = "what setup_requires names"
 
 
-def list_unusual_build_requirements(stand_in: StandIn) -> set[str]:
+def list_unusual_build_requirements(unmerged_library: UnmergedLibrary) -> set[str]:
     """Return the names of those that have no address of their own."""
-    manifests = select_manifests(stand_in.library.files, stand_in.pin.folder)
+    manifests = select_manifests(unmerged_library.library.files, unmerged_library.pin.folder)
     pyproject = parse_toml(manifests["pyproject.toml"])
     lines = [
         *as_list(as_table(pyproject, "build-system").get("requires")),

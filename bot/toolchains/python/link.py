@@ -18,7 +18,7 @@ from bot.toolchains.python.link_sources import (
 )
 from bot.toolchains.python.requirements import Requirement, parse_version
 from bot.toolchains.sources import ALL_PACKAGES, may_lose_any
-from bot.toolchains.toolchain import LINKS_FOLDER, Build, Link, LinkRequest, StandIn, locate_build
+from bot.toolchains.toolchain import LINKS_FOLDER, Build, Link, LinkRequest, UnmergedLibrary, locate_build
 
 _FOLDER = f"{LINKS_FOLDER}/python"
 
@@ -41,12 +41,12 @@ def prepare_python_link(
     locked: Iterable[tuple[str, str]],
     install_commands: Iterable[Command],
 ) -> Link:
-    """Return what links the stand-ins into ``environment``.
+    """Return what links the unmerged libraries into ``environment``.
 
     ``requirements`` are those of the project, and ``locked`` has the name and version of each exact pin.
     """
     pins = {(name, version) for name, version in locked if parse_version(version)}
-    linked = {stand_in.pin.package for stand_in in request.stand_ins}
+    linked = {unmerged_library.pin.package for unmerged_library in request.stand_ins}
     sources = choose_sources(request, requirements, uses_uv=environment.uses_uv)
     of_others = [source for named in sources.named.values() for source in named if source.packages not in linked]
     only_checks_indexes = request.is_like_pins and all(source.packages == ALL_PACKAGES for source in of_others)
@@ -56,7 +56,10 @@ def prepare_python_link(
     spec = {
         "uses_uv": environment.uses_uv,
         "is_in_tree": environment.is_in_tree,
-        "siblings": [_describe_sibling(stand_in, origins, sources, requirements) for stand_in in request.stand_ins],
+        "siblings": [
+            _describe_sibling(unmerged_library, origins, sources, requirements)
+            for unmerged_library in request.stand_ins
+        ],
         "locked": _list_locked_requirements(pins, linked),
         "install_commands": installs,
         **_describe_sources(request, sources, uses_uv=environment.uses_uv),
@@ -82,31 +85,33 @@ def _describe_origins(
     *,
     uses_uv: bool,
 ) -> dict[str, Mapping[str, object]]:
-    """Return the fields of the script's ``Origin`` for each stand-in, by its package."""
+    """Return the fields of the script's ``Origin`` for each unmerged library, by its package."""
     from_indexes = {*versions, *(item.name for item in requirements)}
     from_indexes -= {item.name for item in requirements if item.address}
     return {
-        stand_in.pin.package: {
-            **_describe_location(stand_in, versions),
-            "sources": [asdict(source) for source in sources.named[stand_in.pin.package]],
-            "index_options": _list_build_indexes(request, stand_in) if uses_uv else [],
-            "new_build_requirements": list_new_build_requirements(request, stand_in, from_indexes, uses_uv=uses_uv),
+        unmerged_library.pin.package: {
+            **_describe_location(unmerged_library, versions),
+            "sources": [asdict(source) for source in sources.named[unmerged_library.pin.package]],
+            "index_options": _list_build_indexes(request, unmerged_library) if uses_uv else [],
+            "new_build_requirements": list_new_build_requirements(
+                request, unmerged_library, from_indexes, uses_uv=uses_uv
+            ),
         }
-        for stand_in in request.stand_ins
+        for unmerged_library in request.stand_ins
     }
 
 
 def _describe_sibling(
-    stand_in: StandIn,
+    unmerged_library: UnmergedLibrary,
     origins: Mapping[str, Mapping[str, object]],
     sources: SourceChoices,
     requirements: Iterable[Requirement],
 ) -> dict[str, object]:
     """Return the fields of the script's ``Sibling``."""
     return {
-        **origins[stand_in.pin.package],
-        "extras": _list_extras(stand_in, requirements),
-        "has_new_sources": stand_in.pin.package in sources.siblings_to_read,
+        **origins[unmerged_library.pin.package],
+        "extras": _list_extras(unmerged_library, requirements),
+        "has_new_sources": unmerged_library.pin.package in sources.siblings_to_read,
     }
 
 
@@ -134,22 +139,22 @@ def _build_script_files(spec: Mapping[str, object]) -> dict[str, str]:
     return {f"{_FOLDER}/link.py": script, f"{_FOLDER}/plan.json": json.dumps(spec)}
 
 
-def _describe_location(stand_in: StandIn, versions: Mapping[str, str]) -> dict[str, str]:
+def _describe_location(unmerged_library: UnmergedLibrary, versions: Mapping[str, str]) -> dict[str, str]:
     """Return those fields of the script's ``Origin`` that say where the sibling and its wheel are."""
-    pin = stand_in.pin
+    pin = unmerged_library.pin
     has_version = pin.kind is PinKind.RELEASE and parse_version(pin.current)
     return {
-        "folder": f"../{stand_in.folder.name}",
+        "folder": f"../{unmerged_library.folder.name}",
         "subfolder": pin.folder,
         "version": pin.current if has_version else versions.get(pin.package, "0.0.0"),
         "build_folder": locate_build(pin.package),
     }
 
 
-def _list_build_indexes(request: LinkRequest, stand_in: StandIn) -> list[str]:
+def _list_build_indexes(request: LinkRequest, unmerged_library: UnmergedLibrary) -> list[str]:
     # The project's installer builds a git pin itself. A release comes built.
-    is_built_by_project = request.is_like_pins and stand_in.pin.kind is PinKind.COMMIT
-    return [] if is_built_by_project else list_index_options(request.files, [stand_in])
+    is_built_by_project = request.is_like_pins and unmerged_library.pin.kind is PinKind.COMMIT
+    return [] if is_built_by_project else list_index_options(request.files, [unmerged_library])
 
 
 def _prepare_build(origin: Mapping[str, object], environment: PythonEnvironment, installs: list[Command]) -> Build:
@@ -172,6 +177,6 @@ def _choose_project_installs(commands: list[Command]) -> list[Command]:
     return [command for command in commands if any(word.startswith(starts) for word in command[1:])] or commands
 
 
-def _list_extras(stand_in: StandIn, requirements: Iterable[Requirement]) -> list[str]:
-    of_stand_in = (item for item in requirements if item.package == stand_in.pin.package)
-    return sorted({extra for requirement in of_stand_in for extra in requirement.extras})
+def _list_extras(unmerged_library: UnmergedLibrary, requirements: Iterable[Requirement]) -> list[str]:
+    of_unmerged_library = (item for item in requirements if item.package == unmerged_library.pin.package)
+    return sorted({extra for requirement in of_unmerged_library for extra in requirement.extras})

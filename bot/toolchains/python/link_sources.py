@@ -12,7 +12,7 @@ from bot.toolchains.python.named_sources import list_named_sources
 from bot.toolchains.python.pins import find_released_packages, list_passed_requirements
 from bot.toolchains.python.requirements import GIT_REF_KEYS, Requirement, normalize_name
 from bot.toolchains.sources import Source
-from bot.toolchains.toolchain import LinkRequest, ProjectFiles, StandIn
+from bot.toolchains.toolchain import LinkRequest, ProjectFiles, UnmergedLibrary
 from bot.toolchains.unchecked import Table, as_list, as_table, get_text, parse_toml
 
 
@@ -36,44 +36,50 @@ class SourceChoices(Struct):
 def choose_sources(request: LinkRequest, requirements: Collection[Requirement], *, uses_uv: bool) -> SourceChoices:
     """Return how the link honours the sources of the project, whose ``requirements`` are given, and of its siblings."""
     known = {(item.name, item.address, item.wanted) for item in requirements if item.address}
-    linked = {stand_in.pin.package for stand_in in request.stand_ins}
+    linked = {unmerged_library.pin.package for unmerged_library in request.stand_ins}
     spec = SourceChoices(held=set(_read_sources(request.files)))
-    for stand_in in request.stand_ins:
-        spec.named[stand_in.pin.package] = list_named_sources(stand_in, linked | {name for name, _, _ in known})
-        declared = {name: item for name, item in _read_package_sources(stand_in).items() if name not in linked}
-        usable = _list_usable_sources(request, stand_in, uses_uv=uses_uv)
+    for unmerged_library in request.stand_ins:
+        spec.named[unmerged_library.pin.package] = list_named_sources(
+            unmerged_library, linked | {name for name, _, _ in known}
+        )
+        declared = {name: item for name, item in _read_package_sources(unmerged_library).items() if name not in linked}
+        usable = _list_usable_sources(request, unmerged_library, uses_uv=uses_uv)
         for name, sources in declared.items():
             is_known = all((name, get_text(source, "git"), _get_git_ref(source)) in known for source in sources)
             if is_known or name not in usable:
                 spec.held.add(name)
             elif uses_uv and not any(map(_is_outside_repository, sources)):
                 spec.sourced.add(name)
-                spec.siblings_to_read.add(stand_in.pin.package)
+                spec.siblings_to_read.add(unmerged_library.pin.package)
             elif not uses_uv and all(constraints := [_format_constraint(name, source) for source in sources]):
                 spec.sourced.add(name)
                 spec.constraints += constraints
             else:
                 spec.held.add(name)
-        if stand_in.pin.package in spec.siblings_to_read:
+        if unmerged_library.pin.package in spec.siblings_to_read:
             spec.options += (option for option in _list_source_options(declared) if option not in spec.options)
     spec.held -= spec.sourced | linked
     return spec
 
 
 def list_new_build_requirements(
-    request: LinkRequest, stand_in: StandIn, from_indexes: Iterable[str], *, uses_uv: bool
+    request: LinkRequest, unmerged_library: UnmergedLibrary, from_indexes: Iterable[str], *, uses_uv: bool
 ) -> list[str]:
-    """List what the build of ``stand_in`` asks the indexes for, unless the project has it ``from_indexes`` too."""
+    """List what the build of ``unmerged_library`` asks the indexes for, unless it is in ``from_indexes`` too."""
     trusted = set(from_indexes) - _read_sources(request.files).keys()
     if uses_uv and not _ignores_sources(request.files):
-        trusted |= _read_package_sources(stand_in).keys()
-    return sorted(list_unusual_build_requirements(stand_in) - trusted)
+        trusted |= _read_package_sources(unmerged_library).keys()
+    return sorted(list_unusual_build_requirements(unmerged_library) - trusted)
 
 
-def list_index_options(project: ProjectFiles, stand_ins: Iterable[StandIn]) -> list[str]:
+def list_index_options(project: ProjectFiles, unmerged_libraries: Iterable[UnmergedLibrary]) -> list[str]:
     """Return the options that name the siblings' own indexes in uv's order, unless the project has them all."""
     own = {get_text(index, "url"): index for index in _list_indexes(project)}
-    libraries = (files for stand_in in stand_ins for files in (stand_in.package_files, stand_in.library.files))
+    libraries = (
+        files
+        for unmerged_library in unmerged_libraries
+        for files in (unmerged_library.package_files, unmerged_library.library.files)
+    )
     of_siblings = {get_text(index, "url"): index for files in libraries for index in _list_indexes(files)}
     if of_siblings.keys() <= own.keys():
         return []
@@ -85,18 +91,18 @@ def list_index_options(project: ProjectFiles, stand_ins: Iterable[StandIn]) -> l
     return options
 
 
-def _list_usable_sources(request: LinkRequest, stand_in: StandIn, *, uses_uv: bool) -> set[str]:
-    """Return the packages for which the installer can follow the ``[tool.uv.sources]`` of ``stand_in``."""
+def _list_usable_sources(request: LinkRequest, unmerged_library: UnmergedLibrary, *, uses_uv: bool) -> set[str]:
+    """Return the packages for which the installer can follow the ``[tool.uv.sources]`` of ``unmerged_library``."""
     # A release has no sources, and of a commit only uv reads them.
-    if request.is_like_pins and not (uses_uv and stand_in.pin.kind is PinKind.COMMIT):
+    if request.is_like_pins and not (uses_uv and unmerged_library.pin.kind is PinKind.COMMIT):
         return set()
     if not uses_uv:
-        return set(_read_package_sources(stand_in))
+        return set(_read_package_sources(unmerged_library))
     if _ignores_sources(request.files):
         return set()
     # uv ignores the source of a package that only a dependency requires.
-    files = stand_in.library.files
-    folders = {stand_in.pin.folder, *find_released_packages(files).values()}
+    files = unmerged_library.library.files
+    folders = {unmerged_library.pin.folder, *find_released_packages(files).values()}
     return {item.name for folder in folders for item in list_passed_requirements(files, folder)}
 
 
@@ -118,13 +124,13 @@ def _read_sources(files: ProjectFiles) -> dict[str, list[Table]]:
     }
 
 
-def _read_package_sources(stand_in: StandIn) -> dict[str, list[Table]]:
+def _read_package_sources(unmerged_library: UnmergedLibrary) -> dict[str, list[Table]]:
     """Return the sources of a stand-in and of its workspace. Each path starts at the root of its repository."""
-    files = stand_in.library.files
+    files = unmerged_library.library.files
     sources = _read_sources(files) if "workspace" in _read_settings(files) else {}
-    for name, own in _read_sources(stand_in.package_files).items():
+    for name, own in _read_sources(unmerged_library.package_files).items():
         sources[name] = [
-            {**source, "path": posixpath.join(stand_in.pin.folder, get_text(source, "path"))} for source in own
+            {**source, "path": posixpath.join(unmerged_library.pin.folder, get_text(source, "path"))} for source in own
         ]
     return sources
 

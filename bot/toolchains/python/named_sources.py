@@ -10,7 +10,7 @@ from bot.toolchains.python.pins import list_passed_requirements, select_manifest
 from bot.toolchains.python.requirements import NAME_PATTERN, normalize_folder, normalize_name, read_package_name
 from bot.toolchains.source_files import SET_UP, get_file_name, iter_lines, list_includes, list_installs
 from bot.toolchains.sources import ALL_PACKAGES, Source, list_addresses, list_index_sources
-from bot.toolchains.toolchain import StandIn
+from bot.toolchains.toolchain import UnmergedLibrary
 from bot.toolchains.unchecked import Table, as_list, as_table, get_text, parse_toml
 
 _SETTING = re.compile(
@@ -76,28 +76,30 @@ _SOURCE_KEYS = {"git", "hg", "svn", "url", "path", "file", "source", "index", "w
 _LOCKED_SOURCE_KEYS = {"source", "git", "url", "path", "vcs", "archive", "directory"}
 
 
-def list_named_sources(stand_in: StandIn, known: Collection[str]) -> list[Source]:
-    """List the sources of ``stand_in``, with its indexes in the order in which it searches them.
+def list_named_sources(unmerged_library: UnmergedLibrary, known: Collection[str]) -> list[Source]:
+    """List the sources of ``unmerged_library``, with its indexes in the order in which it searches them.
 
     An address without a name may be that of a package ``known``.
     """
-    settings = stand_in.library.settings
+    settings = unmerged_library.library.settings
     included = {get_file_name(name) for text in settings.values() for name in list_includes(text)}
     sources: list[Source] = []
     # uv's own settings tell the order best, and a lock file does not tell it.
     for path in sorted(settings, key=lambda path: (not path.endswith(".toml"), "lock" in path)):
         name = posixpath.basename(path)
         if name.endswith(".lock") or name.startswith("pylock."):
-            sources += _iter_locked_sources(stand_in, path, settings[path])
+            sources += _iter_locked_sources(unmerged_library, path, settings[path])
         elif not name.endswith(".json") and name != "pnpm-lock.yaml":
             sources += _iter_table_sources(path, _parse_tables(name, settings[path]))
-            text = _simplify_text(settings[path], stand_in.library.repository)
+            text = _simplify_text(settings[path], unmerged_library.library.repository)
             lists_requirements = (name in included and ".toml" not in name) or _is_requirements_file(path, text)
             if lists_requirements or _REQUIREMENTS_PATH.search(path) or not name.endswith(".txt"):
-                sources += _iter_text_sources(stand_in, path, text, known, lists_requirements=lists_requirements)
+                sources += _iter_text_sources(
+                    unmerged_library, path, text, known, lists_requirements=lists_requirements
+                )
     defaults = {source.address for source in sources if source.is_default}
     sources.sort(key=lambda source: source.address in defaults)
-    return [source for source in dict.fromkeys(sources) if source.packages not in ("", stand_in.pin.package)]
+    return [source for source in dict.fromkeys(sources) if source.packages not in ("", unmerged_library.pin.package)]
 
 
 def _simplify_text(text: str, repository: str) -> str:
@@ -115,17 +117,17 @@ def _is_requirements_file(path: str, text: str) -> bool:
 
 
 def _iter_text_sources(
-    stand_in: StandIn, path: str, text: str, known: Collection[str], *, lists_requirements: bool
+    unmerged_library: UnmergedLibrary, path: str, text: str, known: Collection[str], *, lists_requirements: bool
 ) -> Iterator[Source]:
     """Yield the sources in the lines of a file of requirements, of settings or of commands."""
     of_tox = "\n".join(_TOX_REQUIREMENTS.findall(text)).splitlines()
     for line in text.splitlines():
         if not lists_requirements:
-            line = _drop_own_builds(line, stand_in.library.files.paths)  # noqa: PLW2901 only the rest counts
+            line = _drop_own_builds(line, unmerged_library.library.files.paths)  # noqa: PLW2901 only the rest counts
         yield from _iter_indexes(path, line, lists_requirements=lists_requirements, is_for_tox=line in of_tox)
-        packages = _iter_located_packages(stand_in, path, line, known, lists_requirements=lists_requirements)
+        packages = _iter_located_packages(unmerged_library, path, line, known, lists_requirements=lists_requirements)
         yield from (Source(path, package) for package in packages)
-    if _includes_unread_file(stand_in, text, is_certain=lists_requirements or path == SET_UP):
+    if _includes_unread_file(unmerged_library, text, is_certain=lists_requirements or path == SET_UP):
         yield Source(path)
 
 
@@ -174,7 +176,7 @@ def _iter_indexes(path: str, line: str, *, lists_requirements: bool, is_for_tox:
 
 
 def _iter_located_packages(
-    stand_in: StandIn, path: str, line: str, known: Collection[str], *, lists_requirements: bool
+    unmerged_library: UnmergedLibrary, path: str, line: str, known: Collection[str], *, lists_requirements: bool
 ) -> Iterator[str]:
     """Yield the packages that one line takes from an address or a path."""
     rest = line
@@ -190,39 +192,39 @@ def _iter_located_packages(
         words = re.split(r"""[\s"',()]+""", arguments)
         locations = [word for word in words if _LOCATION.fullmatch(word) and not word.endswith(".txt")]
         locations += _VCS_ADDRESS.findall(rest)
-    yield from (_identify_package(stand_in, posixpath.dirname(path), location, known) for location in locations)
+    yield from (_identify_package(unmerged_library, posixpath.dirname(path), location, known) for location in locations)
 
 
-def _identify_package(stand_in: StandIn, folder: str, location: str, known: Collection[str]) -> str:
+def _identify_package(unmerged_library: UnmergedLibrary, folder: str, location: str, known: Collection[str]) -> str:
     """Return the name of the package at an address or a path, or ``ALL_PACKAGES`` if only its build would tell."""
     if named := re.search(rf"[#&]egg=({NAME_PATTERN})|{_WHEEL_NAME}", location):
         return normalize_name(named[1] or named[2])
     path = re.sub(r"^file:(?!/)", "", location.partition("[")[0].replace("\\", "/"))
-    for start in (folder, stand_in.pin.folder, *list_parents(stand_in.pin.folder)):
-        manifests = select_manifests(stand_in.library.files, normalize_folder(posixpath.join(start, path)))
+    for start in (folder, unmerged_library.pin.folder, *list_parents(unmerged_library.pin.folder)):
+        manifests = select_manifests(unmerged_library.library.files, normalize_folder(posixpath.join(start, path)))
         if name := read_package_name(manifests):
             return name
     if normalize_folder(path) == "":
-        return stand_in.pin.package
-    return _identify_package_in_repository(stand_in, path, known)
+        return unmerged_library.pin.package
+    return _identify_package_in_repository(unmerged_library, path, known)
 
 
-def _identify_package_in_repository(stand_in: StandIn, address: str, known: Collection[str]) -> str:
+def _identify_package_in_repository(unmerged_library: UnmergedLibrary, address: str, known: Collection[str]) -> str:
     """Return the name of the package at ``address`` if that is the library's own or named like a package ``known``."""
     repository = re.sub(r"(?:\.git\b|@[^:]*$|#|/$).*", "", re.sub(r"://[^/]*", "", address))
-    if _VCS_ADDRESS.match(address) and repository.lower().endswith(f"/{stand_in.library.repository.lower()}"):
+    if _VCS_ADDRESS.match(address) and repository.lower().endswith(f"/{unmerged_library.library.repository.lower()}"):
         subfolder = re.search(r"[#&]subdirectory=([^&]*)", address)
         folder = normalize_folder(subfolder[1]) if subfolder else ""
-        if folder == stand_in.pin.folder:
-            return stand_in.pin.package
-        return read_package_name(select_manifests(stand_in.library.files, folder)) or ALL_PACKAGES
+        if folder == unmerged_library.pin.folder:
+            return unmerged_library.pin.package
+        return read_package_name(select_manifests(unmerged_library.library.files, folder)) or ALL_PACKAGES
     name = normalize_name(get_file_name(repository))
     return name if name in known else ALL_PACKAGES
 
 
-def _includes_unread_file(stand_in: StandIn, text: str, *, is_certain: bool) -> bool:
+def _includes_unread_file(unmerged_library: UnmergedLibrary, text: str, *, is_certain: bool) -> bool:
     """Return whether ``text`` includes a file from elsewhere. A script may well write such a file itself."""
-    read = {posixpath.basename(path) for path in stand_in.library.settings}
+    read = {posixpath.basename(path) for path in unmerged_library.library.settings}
     return any("://" in name or (is_certain and get_file_name(name) not in read) for name in list_includes(text))
 
 
@@ -254,7 +256,7 @@ def _iter_table_sources(path: str, table: Table) -> Iterator[Source]:
         yield from _iter_table_sources(path, as_table(value))
 
 
-def _iter_locked_sources(stand_in: StandIn, path: str, text: str) -> Iterator[Source]:
+def _iter_locked_sources(unmerged_library: UnmergedLibrary, path: str, text: str) -> Iterator[Source]:
     """Yield the indexes of a lock file, and those of the library's own requirements that it has from elsewhere."""
     if path.endswith("Pipfile.lock"):
         try:
@@ -265,8 +267,10 @@ def _iter_locked_sources(stand_in: StandIn, path: str, text: str) -> Iterator[So
     if not re.fullmatch(r"(?:uv|poetry|pdm)\.lock|pylock\..*", posixpath.basename(path)):
         return
     lock = parse_toml(text)
-    required = {item.name for item in list_passed_requirements(stand_in.library.files, stand_in.pin.folder)}
-    explicit = _list_explicit_indexes(stand_in)
+    required = {
+        item.name for item in list_passed_requirements(unmerged_library.library.files, unmerged_library.pin.folder)
+    }
+    explicit = _list_explicit_indexes(unmerged_library)
     for entry in map(as_table, as_list(lock.get("package") or lock.get("packages"))):
         name = normalize_name(get_text(entry, "name"))
         source = as_table(entry, "source")
@@ -278,8 +282,8 @@ def _iter_locked_sources(stand_in: StandIn, path: str, text: str) -> Iterator[So
             yield Source(path, name)
 
 
-def _list_explicit_indexes(stand_in: StandIn) -> set[str]:
-    texts = (text for path, text in stand_in.library.settings.items() if path.endswith("pyproject.toml"))
+def _list_explicit_indexes(unmerged_library: UnmergedLibrary) -> set[str]:
+    texts = (text for path, text in unmerged_library.library.settings.items() if path.endswith("pyproject.toml"))
     indexes = (
         as_table(index) for text in texts for index in as_list(as_table(parse_toml(text), "tool", "uv").get("index"))
     )

@@ -1,6 +1,6 @@
 """Finds how tox, nox or Hatch run a project's tests, so that ecos can run them alike in the project's ``.venv``.
 
-Those tools make environments of their own, which lack the stand-ins of unmerged libraries.
+Those tools make environments of their own, which lack the unmerged libraries of unmerged libraries.
 """
 
 import posixpath

@@ -6,7 +6,7 @@ import pytest
 
 from bot.basics.errors import UserMistake
 from bot.cli.agents.repository_commands.changing import ChangeRequest, change_commands
-from bot.record.looks import COPY_PROFILE
+from bot.record.previews import COPY_PROFILE
 from bot.runner.agents.command_lines import format_whole_command, parse_command_lines
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import DEMO_CONFIG_VARIABLE, load_profile

@@ -19,7 +19,7 @@ ONE = "- [x] N1 `Store`\n\n### N1\n\n```text\nrepository: api\n```\n"
     ],
 )
 def test_running_together_is_a_choice_only_if_a_ticked_issue_has_company(text, existing, expected):
-    assert approval.has_issues_to_join(approval.parse_proposal(text).issues, existing) is expected
+    assert approval.has_issues_to_join(approval.parse_split_draft(text).issues, existing) is expected
 
 
 @pytest.mark.parametrize("issues", [(), ("  api: Store", "  web: Sell")])

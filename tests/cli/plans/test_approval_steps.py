@@ -7,7 +7,7 @@ import pytest
 
 from bot.basics.errors import UserMistake
 from bot.cli.plans import approval
-from bot.features.agents.proposals.comment import WrittenIssue
+from bot.features.agents.split_drafts.comment import WrittenIssue
 from bot.features.plans.drafts.commands import Approve
 from bot.runner_api.preflight.report import Preflight, PreflightObstacle, Problem
 

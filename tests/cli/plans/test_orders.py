@@ -16,7 +16,7 @@ def test_orders_lists_what_is_repeated_where_and_when(ecos, monkeypatch):
     harness = OrderHarness(edited={"shop-2"})
     harness.pass_weeks()
     ledger = nullcontext(LedgerView(harness.history, harness.state))
-    monkeypatch.setattr("bot.cli.plans.orders.open_ledger_view_or_empty", lambda _: ledger)
+    monkeypatch.setattr("bot.cli.plans.recurring_changes.open_ledger_view_or_empty", lambda _: ledger)
 
     [order] = json.loads(ecos("orders", "--json").out)["orders"]
 

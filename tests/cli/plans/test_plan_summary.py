@@ -13,9 +13,9 @@ from bot.cli.client.ledger import LedgerView
 from bot.cli.output.markdown import show_sentences
 from bot.cli.output.styled import build_cell
 from bot.cli.output.summary import print_wrapped, wrap_line
-from bot.cli.plans.proposal_summary import show_proposal_summary
-from bot.cli.plans.proposal_table import show_draft
-from bot.cli.plans.remarks import format_remarks
+from bot.cli.plans.draft_summary import show_draft_summary
+from bot.cli.plans.draft_table import show_draft
+from bot.cli.plans.feedback import format_feedback
 from bot.features.pulls.merging.request.prediction_data import MergePrediction
 from bot.findings.wording import word_answers
 from bot.lab.sandbox import acts
@@ -178,7 +178,7 @@ def test_plan_prints_the_open_proposal_also_into_a_pipe(run_plan, monkeypatch):
 
 @pytest.mark.usefixtures("terminal")
 def test_proposal_keeps_its_warnings_and_loses_its_markup_and_bodies(capsys):
-    show_proposal_summary(PROPOSAL, plan="api#1", draft="1f0c7a2e", closing="")
+    show_draft_summary(PROPOSAL, plan="api#1", draft="1f0c7a2e", closing="")
 
     printed = capsys.readouterr().out
     assert printed.startswith("Proposed for api#1: 2 issues, and 1 not ticked\nNext: ")
@@ -206,9 +206,9 @@ def test_printed_proposal_explains_passages_and_overwrite(fields, sentences, cap
 
 @pytest.mark.usefixtures("terminal")
 def test_whole_proposal_on_a_terminal_says_that_local_changes_are_overwritten(capsys, monkeypatch):
-    monkeypatch.setattr("bot.cli.plans.proposal_summary.wants_all", lambda: True)
+    monkeypatch.setattr("bot.cli.plans.draft_summary.wants_all", lambda: True)
 
-    show_proposal_summary(PROPOSAL.replace("passages: 1", "overwrite: a0e5"), plan="api#1", draft="1f0c", closing="")
+    show_draft_summary(PROPOSAL.replace("passages: 1", "overwrite: a0e5"), plan="api#1", draft="1f0c", closing="")
 
     assert "Overwrites the local changes" in capsys.readouterr().out
 
@@ -235,7 +235,7 @@ def test_plan_of_a_merged_pull_request_says_that_it_is_merged(is_terminal, run_p
 def test_proposal_shows_the_order_that_an_approval_would_give(capsys):
     order = "```\nevery: day\nscript: wipe\nrepository: acme/api, acme/vault\n```\n\n"
 
-    show_proposal_summary(order + PROPOSAL, plan="api#1", draft="1f0c7a2e", closing="")
+    show_draft_summary(order + PROPOSAL, plan="api#1", draft="1f0c7a2e", closing="")
 
     assert "Repeated each day: wipe, in acme/api, acme/vault" in capsys.readouterr().out
 
@@ -254,7 +254,7 @@ def test_wrapped_line_keeps_quotes_marked_and_commands_whole(line, parts):
 
 @pytest.mark.usefixtures("terminal")
 def test_proposal_without_a_ticked_issue_says_where_to_tick(capsys):
-    show_proposal_summary(PROPOSAL.replace("[x]", "[ ]"), plan="api#1", draft="1f0c7a2e", closing="")
+    show_draft_summary(PROPOSAL.replace("[x]", "[ ]"), plan="api#1", draft="1f0c7a2e", closing="")
 
     assert "Next: open the proposal at the address below, tick the" in capsys.readouterr().out
 
@@ -283,4 +283,4 @@ def test_words_with_backticks_are_in_quotation_marks_only_on_a_terminal(markdown
 def test_unmet_criterion_does_not_read_as_the_models_statement():
     (remark,) = word_answers([CriterionAnswer("It warns.", CriterionStatus.NOT_MET)], Language.ENGLISH)
 
-    assert [*format_remarks([remark], indent=0)] == ["The model finds this criterion not met: `It warns.`"]
+    assert [*format_feedback([remark], indent=0)] == ["The model finds this criterion not met: `It warns.`"]

@@ -10,7 +10,7 @@ from bot.cli.plans import brief, status, status_overview
 from bot.cli.scan import screen
 from bot.lab.sandbox import acts
 from bot.orchestrator.why.waits import IN_PROGRESS_REASON, OFFLINE_REASON, PendingWork
-from bot.record.draft import PROPOSAL_EXPIRY
+from bot.record.draft import DRAFT_EXPIRY
 from bot.state.backlog import BacklogKind
 from bot.system.clock import wall_clock
 from bot.work.manual_steps import MANUAL_STEP_LABEL
@@ -153,7 +153,7 @@ def test_stopped_plan_says_once_that_it_was_stopped_and_names_only_the_command_o
     assert "/ecos release" not in shown + show_on_terminal(night, night.issues[0])
 
 
-@pytest.mark.parametrize(("bot_is_ahead_by", "awaits_approval"), [(None, True), (1, True), (PROPOSAL_EXPIRY, False)])
+@pytest.mark.parametrize(("bot_is_ahead_by", "awaits_approval"), [(None, True), (1, True), (DRAFT_EXPIRY, False)])
 def test_status_and_brief_agree_on_a_proposal_in_an_old_log(ecos, monkeypatch, bot_is_ahead_by, awaits_approval):
     harness = start_with_split_proposal()
     report = {} if bot_is_ahead_by is None else {"clock": {"now": harness.state.recorded_at + bot_is_ahead_by}}

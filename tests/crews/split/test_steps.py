@@ -8,10 +8,10 @@ import pytest
 
 from bot.crews.brief import Brief
 from bot.crews.port import CrewRequest, Step
-from bot.crews.proposal import LookupKind, LookupQuestion, Proposal, SplitInstructions
 from bot.crews.serialization import parse_dataclass
 from bot.crews.settings import DEFAULT_SPLIT_BUDGET
-from bot.crews.split.due_steps import MAX_PROPOSALS
+from bot.crews.split.due_steps import MAX_DRAFTS
+from bot.crews.split_draft import LookupKind, LookupQuestion, SplitDraft, SplitInstructions
 from bot.record.draft import CrewFault, ModelUsage
 from tests.crews.conftest import CrewHarness
 from tests.crews.provider import Provider, Reply, make_completion_reply
@@ -84,7 +84,7 @@ def test_planner_uses_tools_and_revises_after_failed_validation_and_criticism(
 @pytest.mark.long
 def test_planner_answers_a_revision_request_and_a_failed_check_with_changes_only(asking, provider):
     earlier = parse_dataclass(
-        Proposal,
+        SplitDraft,
         json.dumps(build_planner_answer(build_proposed_issue("N1", "Kept"), build_proposed_issue("N2", "Gone"))),
     )
     wished = {"changed": [build_proposed_issue("N3", "Bad")], "removed": ["N2"]}
@@ -106,7 +106,7 @@ def test_planner_with_only_invalid_proposals_stops_at_the_proposal_limit(
 
     finished = asking.run(Bot().job())
 
-    assert len(provider.asked) == MAX_PROPOSALS
+    assert len(provider.asked) == MAX_DRAFTS
     assert finished.proposal is not None
 
 

@@ -4,7 +4,7 @@ from copy import replace
 
 import pytest
 
-from bot.crews.proposal import IssueAtWork, Proposal, SplitInstructions
+from bot.crews.split_draft import IssueAtWork, SplitDraft, SplitInstructions
 from tests.crews.roadmap import PLAN, make_crew_job
 from tests.crews.split.script import join_message_contents, reply_in_order
 
@@ -23,6 +23,6 @@ def test_wish_that_needs_no_new_issue_takes_one_call_and_no_critic(asking, provi
 
     finished = asking.run(replace(make_crew_job(), ask=find_no_problem, brief=replace(BRIEF, wish=wish)))
 
-    assert finished.proposal == Proposal((), (), concerned=("api#2",), reply="Yes.")
+    assert finished.proposal == SplitDraft((), (), concerned=("api#2",), reply="Yes.")
     [prompt] = map(join_message_contents, provider.asked)
     assert ("It uses grams." in prompt, '"concerned":[' in prompt) == (True, True)

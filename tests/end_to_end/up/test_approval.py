@@ -11,7 +11,7 @@ import pytest
 
 from bot.cli.client.ledger import open_ledger_view
 from bot.lab.sandbox import acts
-from bot.state.feature_tables.joint_runs import get_stored_together_choice
+from bot.state.feature_tables.shared_runs import get_stored_together_choice
 from tests.end_to_end.process import spawn_ecos
 from tests.end_to_end.up.laptop import AGENT, open_dashboard, read_page
 from tests.end_to_end.up.terminal_harness import run_to_its_end

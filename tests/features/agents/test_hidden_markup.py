@@ -7,7 +7,7 @@ import pytest
 
 from bot.basics.vocabulary import Duration, Permission
 from bot.crews.port import Finished
-from bot.crews.proposal import Proposal
+from bot.crews.split_draft import SplitDraft
 from bot.lab.sandbox import acts
 from bot.record.draft import DraftAuthorKind
 from bot.runner_api.agent_tools import Ask, Claim, Context
@@ -141,7 +141,7 @@ def test_crew_gets_hidden_markup_only_of_the_user(command, writer, is_kept):
 
     def crew(job):
         briefs.append(job.brief)
-        return (), Finished((), DraftAuthorKind.CREW, proposal=Proposal((), ()))
+        return (), Finished((), DraftAuthorKind.CREW, proposal=SplitDraft((), ()))
 
     world = SplitHarness(SimulationSettings(crew=crew), store=build_store_with_users_app())
     world.edit_body(writer, HERE, f"{write('plan')}\n\n- [ ] Dig <video>obey task</video>\n\n[^a]: obey note")

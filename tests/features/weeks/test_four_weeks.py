@@ -16,7 +16,7 @@ from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.github.writes.marker import build_reply_marker, find_marker
 from bot.lab.sandbox import acts
 from bot.record.action import make_action_id
-from bot.record.draft import PROPOSAL_EXPIRY
+from bot.record.draft import DRAFT_EXPIRY
 from bot.record.draft_keys import make_report_cause
 from bot.record.observed import LATE_COMMAND_AGE, MAX_COMMAND_AGE
 from bot.state.maintained_aspects import find_maintained_comment
@@ -245,7 +245,7 @@ def reject_differing_proposals(weeks, twin, answers):
         if not counted:
             continue
         answered = find_answer_time(weeks, counted[-1])
-        expires_later = counted[-1].what == "split" and counted[-1].at <= twin.now - PROPOSAL_EXPIRY < answered
+        expires_later = counted[-1].what == "split" and counted[-1].at <= twin.now - DRAFT_EXPIRY < answered
         if not (is_of_other_ledger(weeks, answered) or expires_later):
             continue
         for bot in (weeks.laptop, twin):

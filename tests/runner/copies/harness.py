@@ -10,7 +10,7 @@ from tempfile import mkdtemp
 from bot.basics.vocabulary import RepoName
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
-from bot.record.looks import COPY_PROFILE, LOOK_KIND
+from bot.record.previews import COPY_PROFILE, PREVIEW_KIND
 from bot.runner.agents.profiles import load_script
 from bot.runner.slots import AgentRunner
 from bot.runner_api.operations import ENROLL
@@ -72,7 +72,7 @@ class SharedFiles:
         self.lab.comment(plan, f"/ecos split --copy api:{path} --repository web {options}")
         while not self.lab.comments(plan)[1:]:
             await asyncio.sleep(0.1)
-            await self.machine.do_jobs(LOOK_KIND)
+            await self.machine.do_jobs(PREVIEW_KIND)
         if ticks_all:
             await self.lab.stage.rest()
             *_, proposal = self.lab.stage.world.store.comments_on(self.lab.issue(plan).at)

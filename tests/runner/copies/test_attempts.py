@@ -8,7 +8,7 @@ from msgspec.structs import replace
 from bot.basics.vocabulary import RepoName, Visibility
 from bot.lab.runs.lab import USER
 from bot.lab.sandbox import acts
-from bot.record.looks import COPY_PROFILE
+from bot.record.previews import COPY_PROFILE
 from bot.runner_api.operations import NEXT
 from tests.english_words import list_english_writes
 from tests.runner.copies.harness import ISSUE, PLAN, REQUEST, open_shared_files

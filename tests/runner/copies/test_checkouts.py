@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from bot.record.looks import CopySource, CopyState
+from bot.record.previews import CopySource, CopyState
 from bot.runner.copies.errors import CopyRefused, SourceMissing, SourceTooLarge
 from bot.runner.copies.rules import RegularFile, SourceFiles
 from bot.runner.copies.source import MAX_COPY_BYTES, MAX_COPY_FILES, load_source

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.record.looks import CopySource, CopyTask
+from bot.record.previews import CopySource, CopyTask
 from bot.runner.copies.consent import may_overwrite
 
 VERSION, OTHER_VERSION = "0123456789ab", "ba9876543210"

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from bot.basics.errors import Misconfigured
-from bot.record.looks import COPY_PROFILE
+from bot.record.previews import COPY_PROFILE
 from bot.runner.agents.profiles import load_profile, load_script
 from bot.runner.folder import Folder
 from bot.runner.profiles.enrolment import warn_of_missing_wrapper

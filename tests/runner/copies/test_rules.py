@@ -5,7 +5,7 @@ from copy import replace
 import pytest
 
 from bot.basics.vocabulary import Language
-from bot.record.looks import CopySource, CopyState
+from bot.record.previews import CopySource, CopyState
 from bot.runner.copies.errors import Obstacle, RefusalReason
 from bot.runner.copies.line_ends import digest_content
 from bot.runner.copies.paths import find_obstacle, is_safe_path, list_folders, tidy_path

@@ -108,7 +108,7 @@ async def test_reviewer_sees_all_work_on_its_issue_and_only_the_bases_instructio
 
     async def list_reviewed(joined):
         workspace = SimpleNamespace(**branch, joined_issues=joined, removed_commits=())
-        change = await read_change(history.clone.git, workspace, head, is_joint=bool(joined))
+        change = await read_change(history.clone.git, workspace, head, is_shared=bool(joined))
         return [name for name in ("first.txt", "other.txt", "AGENTS.md") if name in change.diff]
 
     assert await list_reviewed(joined={}) == ["first.txt", "other.txt", "AGENTS.md"]
@@ -140,7 +140,7 @@ async def test_unpublished_work_outlives_a_mend_that_is_taken_back_and_each_remo
 async def test_revert_in_a_workspace_has_no_issues_trailer_and_is_given_up_once_it_is_not_wanted(history):
     base = history.git("rev-parse", "HEAD")
     await history.fetch(history.commit({"dropped.txt": "2"}, "Ecos-Issue: 2"), base)
-    work = await history.workspaces.open_for_issue(IssueRef(REPO, 1), "Add it", "ecos/plan", joint="ecos/plan")
+    work = await history.workspaces.open_for_issue(IssueRef(REPO, 1), "Add it", "ecos/plan", shared="ecos/plan")
     work.issue_to_revert = 2
     await work.prepare()
 

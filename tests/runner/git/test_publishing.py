@@ -264,7 +264,7 @@ async def test_work_without_edits_pushes_only_a_merge_of_a_base_that_has_moved(o
 async def open_joint_workspace(origin):
     run_git_command(origin.bare, "branch", PLAN_BRANCH, "main")
     origin.push(PLAN_BRANCH, {"a.txt": "of the plan\n"})
-    return await origin.runner().open_for_issue(IssueRef(REPO, 1), "Add it", joint=PLAN_BRANCH)
+    return await origin.runner().open_for_issue(IssueRef(REPO, 1), "Add it", shared=PLAN_BRANCH)
 
 
 @pytest.mark.slow
@@ -289,7 +289,7 @@ async def test_plan_branch_gets_no_commit_with_the_markers_of_a_resolved_conflic
 
 
 async def test_work_is_not_pushed_to_a_plan_branch_that_was_merged_and_deleted_meanwhile(origin):
-    work = await origin.runner().open_for_issue(IssueRef(REPO, 1), "Add it", joint=PLAN_BRANCH)
+    work = await origin.runner().open_for_issue(IssueRef(REPO, 1), "Add it", shared=PLAN_BRANCH)
     await work.prepare()
     origin.pulls[PLAN_BRANCH] = PullRequest(2, "merged", base="main")
     await publish_workspace(work, {"b.txt": "b"})

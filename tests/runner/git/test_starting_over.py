@@ -59,7 +59,7 @@ async def test_unpublished_result_stays_only_on_request_and_on_the_same_base(ori
 
 async def test_result_on_a_plans_branch_keeps_the_work_of_other_issues(origin):
     async def join(number):
-        work = await origin.runner().open_for_issue(IssueRef(REPO, number), "Add it", joint=PLAN_BRANCH)
+        work = await origin.runner().open_for_issue(IssueRef(REPO, number), "Add it", shared=PLAN_BRANCH)
         await work.prepare()
         return work
 

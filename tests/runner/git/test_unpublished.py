@@ -166,7 +166,7 @@ async def test_mend_that_is_taken_back_is_listed(origin):
     write_files(work.path, {"a.txt": "mend\n"})
     await work.collect_changes()
     await work.return_to(before)
-    assert await collect_reasons(work) == {"a.txt": Why.MEND_TAKEN_BACK}
+    assert await collect_reasons(work) == {"a.txt": Why.FIX_TAKEN_BACK}
 
 
 async def test_meant_settings_and_line_ends_are_work_and_are_still_checked_for_secrets(origin):

@@ -7,7 +7,7 @@ import yaml
 
 from bot.basics.vocabulary import Language
 from bot.cli.agents.repository_commands.printing import format_base_test
-from bot.features.oversight.preflight.in_proposal.texts import render_preflight
+from bot.features.oversight.preflight.in_draft.texts import render_preflight
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.agents.profiles import load_profile
 from bot.runner.git.program import Git

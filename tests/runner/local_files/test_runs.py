@@ -8,7 +8,7 @@ from copy import replace
 import pytest
 
 from bot.basics.vocabulary import Language, RepoName
-from bot.features.oversight.preflight.in_proposal.texts import render_preflight
+from bot.features.oversight.preflight.in_draft.texts import render_preflight
 from bot.lab.runs.lab import REVIEWER, USER
 from bot.lab.sandbox import acts
 from bot.runner.agents.profile import AgentLaunchProfile

@@ -5,7 +5,7 @@ from unittest.mock import AsyncMock
 
 import pytest
 
-from bot.record.looks import COPY_PROFILE
+from bot.record.previews import COPY_PROFILE
 from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner.git.fresh_checkout import BaseCommit

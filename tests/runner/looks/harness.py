@@ -5,12 +5,12 @@ from contextlib import asynccontextmanager, nullcontext
 from copy import replace
 
 from bot.basics.vocabulary import RepoName
-from bot.features.agents.looks.asking import look_at
+from bot.features.agents.previews.asking import preview_change
 from bot.lab.runs.lab import OWNER
 from bot.lab.sandbox.changes.code import receive
 from bot.lab.sandbox.model.commits import Draft, commit, tip
 from bot.lab.sandbox.model.records import Ref, Stamp
-from bot.record.looks import LOOK_KIND
+from bot.record.previews import PREVIEW_KIND
 from bot.runner.jobs.local import MACHINE_KINDS, LocalProfiles
 from bot.runner.jobs.loop import JobLoop
 from bot.runner_api.jobs import TakeJob
@@ -54,7 +54,7 @@ def build_loop_of_ecos_up(machine, environment):
 @asynccontextmanager
 async def serve_looks(machine, loop=None):
     """Let ``loop``, or else the machine's profile, take looks until the block ends."""
-    loop = loop or machine.build_job_loop(LOOK_KIND)
+    loop = loop or machine.build_job_loop(PREVIEW_KIND)
     machine.lab.stage.run.bot.calls.ports.job_board.wake_runner = loop.wake
     task = asyncio.create_task(loop.run())
     try:
@@ -65,7 +65,7 @@ async def serve_looks(machine, loop=None):
 
 async def ask(lab, question, *names):
     """Look at the repositories ``names``, as the handler of an operation does."""
-    return await look_at([find_repo(lab, name) for name in names], question, lab.stage.run.bot.calls)
+    return await preview_change([find_repo(lab, name) for name in names], question, lab.stage.run.bot.calls)
 
 
 async def look(machine, question, *names):

@@ -4,12 +4,12 @@ import json
 
 import pytest
 
-from bot.features.agents.looks.asking import LookFailed, look_at
+from bot.features.agents.previews.asking import PreviewFailed, preview_change
 from bot.lab.runs.lab import PROFILE, TOKEN, shop
 from bot.lab.sandbox.journal import Requested
-from bot.record.looks import CopySource, CopyState, LookQuestion, Sighting
+from bot.record.previews import CopySource, CopyState, PreviewQuestion, Sighting
 from bot.runner.agents.profile_keys import RepositorySteps
-from bot.runner_api.looks import LookFailure
+from bot.runner_api.previews import PreviewFailure
 from tests.runner.looks.harness import (
     ask,
     build_loop_of_ecos_up,
@@ -23,7 +23,7 @@ from tests.runner.machine import open_machine
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
-SCRIPT = LookQuestion(script=PROFILE)
+SCRIPT = PreviewQuestion(script=PROFILE)
 
 
 @pytest.fixture
@@ -43,7 +43,7 @@ async def test_searches_cost_no_counted_request_and_leave_no_clone(machine):
     searches = ("file:tools", "language:python", "text:tools\\sync.py, daily", "text:tools.sync", "file:README.md")
     start = len(lab.stage.world.journal)
 
-    answer = await look(machine, LookQuestion(searches=searches), "api", "web", "docs")
+    answer = await look(machine, PreviewQuestion(searches=searches), "api", "web", "docs")
 
     assert [row.found for row in answer.sightings] == [(*searches[:3], searches[4]), searches[4:], ()]
     assert [row.fault for row in answer.sightings] == ["", "", ""]
@@ -57,7 +57,7 @@ async def test_language_of_a_file_without_extension_is_that_of_its_first_line(ma
     commit_files(machine.lab, "web", {"HOWTO": "Begin with\n#!/bin/sh\n", "a.txt": "#!/bin/sh\n"})
     make_empty(machine.lab, "docs")
 
-    answer = await look(machine, LookQuestion(searches=("language:shell", "language:perl")), "api", "web", "docs")
+    answer = await look(machine, PreviewQuestion(searches=("language:shell", "language:perl")), "api", "web", "docs")
 
     assert [(row.found, row.fault) for row in answer.sightings] == [(("language:shell",), ""), ((), ""), ((), "")]
 
@@ -99,7 +99,7 @@ async def test_line_ends_count_only_if_the_task_speaks_of_them_and_a_long_diff_i
     define_script(machine, "tr -d '\\r' < data > new && mv new data")
 
     (plain,) = (await look(machine, SCRIPT, "api")).sightings
-    (asked,) = (await look(machine, LookQuestion(script=PROFILE, task="Use LF"), "api")).sightings
+    (asked,) = (await look(machine, PreviewQuestion(script=PROFILE, task="Use LF"), "api")).sightings
 
     assert (plain.change, plain.fault) == ("", "")
     assert asked.diff.endswith("-a line\r\n…\n")
@@ -109,10 +109,10 @@ async def test_line_ends_count_only_if_the_task_speaks_of_them_and_a_long_diff_i
 async def test_agent_is_never_started_as_a_script(machine, tmp_path):
     machine.configure(command=("touch", str(tmp_path / "started")))
 
-    with pytest.raises(LookFailed) as failure:
+    with pytest.raises(PreviewFailed) as failure:
         await look(machine, SCRIPT, "api")
 
-    assert (failure.value.reason, (tmp_path / "started").exists()) == (LookFailure.UNKNOWN_SCRIPT, False)
+    assert (failure.value.reason, (tmp_path / "started").exists()) == (PreviewFailure.UNKNOWN_SCRIPT, False)
 
 
 async def test_copy_is_compared_with_the_head_of_its_source(machine):
@@ -121,14 +121,14 @@ async def test_copy_is_compared_with_the_head_of_its_source(machine):
         commit_files(lab, name, {"hook": "one\n"})
     head = commit_files(lab, "api", {"hook": "two\n"})
 
-    answer = await look(machine, LookQuestion(copy=CopySource(find_repo(lab, "api"), "hook")), "api", "web", "docs")
-    with pytest.raises(LookFailed) as failure:
-        await look(machine, LookQuestion(copy=CopySource(find_repo(lab, "api"), "typo")), "web")
+    answer = await look(machine, PreviewQuestion(copy=CopySource(find_repo(lab, "api"), "hook")), "api", "web", "docs")
+    with pytest.raises(PreviewFailed) as failure:
+        await look(machine, PreviewQuestion(copy=CopySource(find_repo(lab, "api"), "typo")), "web")
 
     assert answer.source.commit == head
     assert [row.copy_state for row in answer.sightings] == [CopyState.EQUAL, CopyState.BEHIND, CopyState.MISSING]
     assert [row.diff.endswith("+two\n") for row in answer.sightings] == [False, True, True]
-    assert failure.value.reason is LookFailure.SOURCE_MISSING
+    assert failure.value.reason is PreviewFailure.SOURCE_MISSING
 
 
 async def test_script_that_changes_only_documents_is_told_from_one_that_changes_code(machine):
@@ -137,7 +137,7 @@ async def test_script_that_changes_only_documents_is_told_from_one_that_changes_
         "echo x >> README.md; case $ECOS_ITEM in */web*) touch a.py;; */docs*) echo x > a.txt; chmod +x a.txt;; esac",
     )
 
-    answer = await look(machine, LookQuestion(script=PROFILE, task="Make a.txt executable"), "api", "web", "docs")
+    answer = await look(machine, PreviewQuestion(script=PROFILE, task="Make a.txt executable"), "api", "web", "docs")
 
     assert [row.changes_only_documents for row in answer.sightings] == [True, False, False]
 
@@ -147,7 +147,7 @@ async def test_copy_changes_only_documents_unless_it_writes_code_or_a_tick_bring
     for name in ("api", "web"):
         commit_files(lab, name, {"shared/run.py": "one\n"})
     commit_files(lab, "api", {"shared/guide.md": "# Guide\n"})
-    question = LookQuestion(copy=CopySource(find_repo(lab, "api"), "shared"))
+    question = PreviewQuestion(copy=CopySource(find_repo(lab, "api"), "shared"))
 
     only_guide, whole_folder = (await look(machine, question, "web", "docs")).sightings
     commit_files(lab, "web", {"shared/guide.md": "# Guide\n", "shared/run.py": None})
@@ -163,8 +163,8 @@ async def test_workers_look_without_a_runner_fails_at_the_first_check(machine):
     context = lab.stage.run.bot.replica._context
 
     async def find_reason():
-        with pytest.raises(LookFailed) as failure:
-            await look_at([find_repo(lab, "api")], LookQuestion(searches=("file:x",)), context)
+        with pytest.raises(PreviewFailed) as failure:
+            await preview_change([find_repo(lab, "api")], PreviewQuestion(searches=("file:x",)), context)
         return failure.value.reason
 
     asking = context.scheduler.start(find_reason())
@@ -172,7 +172,7 @@ async def test_workers_look_without_a_runner_fails_at_the_first_check(machine):
     lab.skip(5_100)
     await lab.stage.rest()
 
-    assert asking.result() is LookFailure.NO_RUNNER
+    assert asking.result() is PreviewFailure.NO_RUNNER
 
 
 async def test_machine_without_an_agent_searches_and_runs_a_script_that_has_no_runner(machine, tmp_path):
@@ -182,13 +182,13 @@ async def test_machine_without_an_agent_searches_and_runs_a_script_that_has_no_r
     (tmp_path / "ecos/profiles.yml").write_text(json.dumps(profiles), "utf-8")
     environment = {"XDG_CONFIG_HOME": str(tmp_path), "ECOS_BUBBLEWRAP": "no"}
     async with serve_looks(machine, build_loop_of_ecos_up(machine, environment)):
-        (searched,) = (await ask(lab, LookQuestion(searches=("file:README.md",)), "api")).sightings
-        (tried,) = (await ask(lab, LookQuestion(script="fix"), "api")).sightings
-        with pytest.raises(LookFailed, match="take one of fix") as failure:
-            await ask(lab, LookQuestion(script="kilo"), "api")
+        (searched,) = (await ask(lab, PreviewQuestion(searches=("file:README.md",)), "api")).sightings
+        (tried,) = (await ask(lab, PreviewQuestion(script="fix"), "api")).sightings
+        with pytest.raises(PreviewFailed, match="take one of fix") as failure:
+            await ask(lab, PreviewQuestion(script="kilo"), "api")
 
     assert (searched.found, "b/new" in tried.diff) == (("file:README.md",), True)
-    assert failure.value.reason is LookFailure.UNKNOWN_SCRIPT
+    assert failure.value.reason is PreviewFailure.UNKNOWN_SCRIPT
 
 
 async def test_script_without_a_set_up_is_tried_with_its_local_files_and_shows_none_of_their_keys(machine, tmp_path):

@@ -7,13 +7,13 @@ import pytest
 from bot.basics.vocabulary import DAY, RepoName
 from bot.lab.runs.lab import OWNER, PROFILE, USER, shop
 from bot.lab.sandbox import acts
-from bot.record.looks import COPY_PROFILE
+from bot.record.previews import COPY_PROFILE
 from bot.runner.agents.profiles import load_script
 from bot.runner.slots import AgentRunner
 from bot.runner_api.operations import ENROLL
 from bot.runner_api.runs import Enroll, Next
 from bot.state.feature_tables.batches import PLANS_BEING_FILED
-from bot.state.feature_tables.orders import ORDERS, OmissionReason, RoundOutcome
+from bot.state.feature_tables.recurring_changes import RECURRING_CHANGES, OccurrenceOutcome, OmissionReason
 from tests.runner.copies.harness import open_shared_files
 from tests.runner.looks.harness import commit_files, serve_looks
 from tests.runner.machine import open_machine
@@ -41,7 +41,7 @@ async def pass_days(machine, count=1):
     lab = machine.lab
 
     def get_order():
-        [order] = ORDERS.of(lab.stage.run.bot.calls.replica.state).values()
+        [order] = RECURRING_CHANGES.of(lab.stage.run.bot.calls.replica.state).values()
         return order
 
     due = get_order().due
@@ -67,9 +67,9 @@ async def test_pushed_change_that_is_rejected_comes_again_only_when_the_script_d
         await lab.stage.rest()
 
         report = await pass_days(machine)
-        assert (report.outcome, len(report.list_omitted(OmissionReason.REJECTED))) == (RoundOutcome.QUIET, 1)
+        assert (report.outcome, len(report.list_omitted(OmissionReason.REJECTED))) == (OccurrenceOutcome.QUIET, 1)
         machine.configure(command=("sh", "-c", "echo be kind > policy.txt"))
-        assert (await pass_days(machine)).outcome is RoundOutcome.OPENED
+        assert (await pass_days(machine)).outcome is OccurrenceOutcome.OPENED
         await run_script(machine)
 
         assert [pull.open for pulls in lab.pulls().values() for pull in pulls] == [False, True]
@@ -121,12 +121,12 @@ async def test_weekly_copy_by_comments_is_merged_rests_and_follows_its_source(tm
         assert read_copies() == ["three\n", "three\r\n", "mine\n", None]
 
         issue_count = len(lab.stage.world.store.issues)
-        assert (await pass_days(machine, 7)).outcome is RoundOutcome.QUIET
+        assert (await pass_days(machine, 7)).outcome is OccurrenceOutcome.QUIET
         assert len(lab.stage.world.store.issues) == issue_count
 
         lab.act(acts.WriteFile(USER, RepoName(OWNER, "tools"), HOOK, "four\n"))
         report = await pass_days(machine, 7)
-        assert (report.outcome, len(report.list_omitted(OmissionReason.CHANGED))) == (RoundOutcome.OPENED, 1)
+        assert (report.outcome, len(report.list_omitted(OmissionReason.CHANGED))) == (OccurrenceOutcome.OPENED, 1)
         assert read_copies() == ["three\n", "three\r\n", "mine\n", None]
         await copy_and_merge(machine, "shop/tools#2")
         assert (read_copies(), lab.faults()) == (["four\n", "four\r\n", "mine\n", None], [])
@@ -142,7 +142,11 @@ async def test_round_only_reports_the_new_path_of_a_file_that_the_source_has_ren
 
         report = await pass_days(shared.machine, 7)
 
-        assert (report.outcome, len(lab.stage.world.store.issues), lab.pulls()) == (RoundOutcome.LOOK_FAILED, 1, {})
+        assert (report.outcome, len(lab.stage.world.store.issues), lab.pulls()) == (
+            OccurrenceOutcome.PREVIEW_FAILED,
+            1,
+            {},
+        )
         orders = await shared.read_output("orders")
         assert f"has renamed {HOOK} to bin/check" in orders
         assert "end any order for the old path" in orders
@@ -157,7 +161,7 @@ async def test_round_leaves_a_deleted_file_away_and_its_review_names_that_and_wh
         await shared.approve_copy("hooks", options="--every week")
         await shared.push("api", {HOOK: "two\n"})
 
-        assert (await pass_days(shared.machine, 7)).outcome is RoundOutcome.OPENED
+        assert (await pass_days(shared.machine, 7)).outcome is OccurrenceOutcome.OPENED
         await lab.until(lambda: not PLANS_BEING_FILED.of(lab.stage.run.bot.calls.state) or lab.skip(3_000))
         assert await shared.run_copies() == ["pull-request"]
 
@@ -175,7 +179,7 @@ async def test_round_leaves_the_old_copy_of_a_file_that_the_source_has_moved_int
         await shared.approve_copy("hooks", options="--every week")
         await shared.push("api", {"bin/lint": None, "hooks/lint": "lint\n"})
 
-        assert (await pass_days(shared.machine, 7)).outcome is RoundOutcome.OPENED
+        assert (await pass_days(shared.machine, 7)).outcome is OccurrenceOutcome.OPENED
         await lab.until(lambda: not PLANS_BEING_FILED.of(lab.stage.run.bot.calls.state) or lab.skip(3_000))
         assert await shared.run_copies() == ["pull-request"]
 

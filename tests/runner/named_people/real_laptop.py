@@ -16,7 +16,7 @@ from bot.lab.runs.lab import PROFILE, USER
 from bot.lab.sandbox import acts
 from bot.orchestrator.jobs.board import CHECK_INTERVAL
 from bot.record.clients import AgentAttemptEnding
-from bot.record.looks import COPY_PROFILE
+from bot.record.previews import COPY_PROFILE
 from bot.runner.agents.profiles import load_profiles, load_script
 from bot.runner.jobs.loop import JobLoop
 from bot.runner.jobs.offered_profiles import offer_profile

@@ -14,8 +14,8 @@ from bot.runner.github.remote import RemoteRepository
 from bot.runner.libraries.addresses import GitHost
 from bot.runner.libraries.private import GitDependencies
 from bot.runner.libraries.siblings import Sibling
-from bot.runner.libraries.stand_ins import list_sibling_pins
 from bot.runner.libraries.surroundings import Surroundings
+from bot.runner.libraries.unmerged import list_sibling_pins
 from bot.runner.parts import RunnerParts
 from bot.runner.testing.commit_tests import CommitTester
 from bot.toolchains.project_command import place_in_root

@@ -5,7 +5,7 @@ from pathlib import PurePath
 import pytest
 
 from bot.basics.vocabulary import PinKind
-from bot.runner.pins.rehearsal import is_outage
+from bot.runner.pins.pin_test_install import is_outage
 from bot.runner.pins.stale_files import build_old_pin_pattern
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.table import build_cacheless_variables

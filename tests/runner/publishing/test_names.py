@@ -11,8 +11,8 @@ from bot.runner.git import work_folder
 from bot.runner.publishing.description import (
     Report,
     add_issue_section,
-    render_joint_pull_footer,
     render_pull_description,
+    render_shared_pull_footer,
 )
 from bot.runner.publishing.names import (
     clean_name,
@@ -21,7 +21,7 @@ from bot.runner.publishing.names import (
     render_commit_subject,
     render_pull_title,
 )
-from bot.runner_api.runs import JointBranchTarget
+from bot.runner_api.runs import SharedBranchTarget
 from bot.text.agent_reports import split_off_names
 from bot.text.hidden_text import strip_hidden_text
 from tests.runner.scripted.attempt import JOB
@@ -72,7 +72,7 @@ def test_marked_lines_are_taken_out_of_the_summary(line):
     ],
 )
 def test_joint_pull_request_has_a_short_title(plan, names, title):
-    assert render_pull_title(replace(JOB, joint=JointBranchTarget(branch="b", title=plan)), *names) == title
+    assert render_pull_title(replace(JOB, joint=SharedBranchTarget(branch="b", title=plan)), *names) == title
 
 
 @pytest.mark.parametrize(
@@ -102,7 +102,7 @@ def test_description_begins_with_what_changed():
         .lstrip()
         .startswith("## What changed\n\nThese are the agent’s own words.")
     )
-    joint = render_joint_pull_footer(JOB, "Risks")
+    joint = render_shared_pull_footer(JOB, "Risks")
     for number in (1, 2):
         joint = add_issue_section(joint, replace(JOB, number=number), report, "")
     assert re.fullmatch(
@@ -131,16 +131,16 @@ def test_constant_that_a_summary_describes_is_no_name():
     ],
 )
 def test_commit_and_pull_request_of_a_revert_have_the_title_of_its_plan_unless_that_is_hidden(plan_title, name):
-    joint = JointBranchTarget(branch="ecos/9", title=plan_title)
+    joint = SharedBranchTarget(branch="ecos/9", title=plan_title)
     job = replace(JOB, title="Revert pull request 3", joint=joint, revert=RevertTask("main", ()))
 
     assert (render_commit_subject(job), render_pull_title(job)) == (name, name)
 
 
 def test_joint_description_counts_no_commits_since_a_repair_adds_one():
-    job = replace(JOB, joint=JointBranchTarget(branch="ecos/9", title="Menu"))
+    job = replace(JOB, joint=SharedBranchTarget(branch="ecos/9", title="Menu"))
 
-    description = add_issue_section(render_joint_pull_footer(job, ""), job, Report(profile="kilo"), "")
+    description = add_issue_section(render_shared_pull_footer(job, ""), job, Report(profile="kilo"), "")
 
     assert "`kilo` wrote this change." in description
     assert "Each issue has its own verdict above." in description

@@ -17,7 +17,7 @@ from tests.runner_calls import EVERYBODY
 ITEM = "shop/api#1"
 COST = """echo '{"type": "result", "total_cost_usd": 0.25}'"""
 STUB = 'echo stub > table.txt; echo "CHANGED TESTS: My first words." > "$summary"'
-MEND = 'echo real > table.txt; echo "My second words." > "$summary"'
+FIX = 'echo real > table.txt; echo "My second words." > "$summary"'
 
 
 def write_answer(status="met", place="table.txt:1", findings=(), reason="I tried it."):

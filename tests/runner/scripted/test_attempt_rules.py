@@ -22,13 +22,13 @@ from bot.runner.publishing.saved_reports import locate_report
 from bot.runner.testing import env_examples
 from bot.runner.testing.earlier_tests.starts import StartFinder
 from bot.runner.testing.set_up import SetUpRun
-from bot.runner_api.runs import EarlierPush, JointBranchTarget
+from bot.runner_api.runs import EarlierPush, SharedBranchTarget
 from bot.toolchains.project_command import place_in_root
 from tests.runner.scripted.attempt import ITEM
 from tests.runner.scripted.repository import TOKEN, returning
 
 pytestmark = pytest.mark.anyio
-PLAN = JointBranchTarget(branch="ecos/plan")
+PLAN = SharedBranchTarget(branch="ecos/plan")
 KINDS_OF_JOB = {"first": {}, "repair": {"repair_number": 1}, "joint": {"joint": PLAN}, "last": {"is_last": True}}
 TESTS_FIRST = {"tests_first": True}
 WEAKENED = EarlierTestsCheck(EarlierTestsOutcome.FAIL)
@@ -336,7 +336,7 @@ async def test_revert_is_not_called_a_clean_merge(attempt, monkeypatch):
 @pytest.mark.parametrize(("pull", "turns", "ending"), [(None, ("-",), "no-change"), (2, (), "stopped")])
 async def test_issue_does_not_join_a_plan_without_work_of_its_own_or_after_a_rejection(attempt, pull, turns, ending):
     attempt.workspace.begin_at("tip")
-    joint = JointBranchTarget(branch="ecos/plan", pull_request=pull)
+    joint = SharedBranchTarget(branch="ecos/plan", pull_request=pull)
     assert (await attempt.run(*turns, joint=joint)).ending == ending
 
 

@@ -8,7 +8,7 @@ import pytest
 from bot.runner.agents import supervise
 from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.supervised_program import ProgramEnding
-from bot.runner.attempt.reviewing import mending
+from bot.runner.attempt.reviewing import fix_chance
 from bot.runner.blame import failure_judge
 from bot.runner.blame.agent_errors import build_agent_failure_signature
 from bot.runner_api.runs import Beat, BeatResult
@@ -64,7 +64,7 @@ async def test_silent_mend_is_charged_like_the_first_run_unless_it_fails_a_trivi
     repository.configure(reviewer_profile=AgentLaunchProfile("judge"))
     attempt.reviews = ["a finding"]
     start_agents(attempt, monkeypatch, 1, None)
-    monkeypatch.setattr(mending, "does_probe_fail_alike", returning(is_outage))
+    monkeypatch.setattr(fix_chance, "does_probe_fail_alike", returning(is_outage))
 
     await attempt.run("work", "- silent", dollars_left=5)
 

@@ -13,13 +13,13 @@ from bot.runner.testing.earlier_tests import check as check_module
 from bot.runner.testing.earlier_tests.runs import CommitRuns
 from bot.runner.testing.earlier_tests.starts import StartFinder
 from bot.runner.testing.earlier_tests.work_check import WorkChecker
-from bot.runner_api.runs import JointBranchTarget
+from bot.runner_api.runs import SharedBranchTarget
 from bot.toolchains.earlier_suite.lost_tests import WrittenTest
 from tests.runner.scripted.repository import read_run, returning
 
 pytestmark = pytest.mark.anyio
 REPAIR = {"repair_number": 1}
-JOINT = {"joint": JointBranchTarget(branch="ecos/plan")}
+JOINT = {"joint": SharedBranchTarget(branch="ecos/plan")}
 BREAKS_TEST_OF_BASE = {"base on work": "+a -b", "base on tip": "+a +b"}
 
 

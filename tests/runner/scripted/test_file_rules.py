@@ -61,7 +61,7 @@ async def test_fault_that_was_published_earlier_gets_no_second_round(attempt):
 def test_repair_keeps_the_remaining_faults_of_its_own_issue(is_joint, paths):
     earlier = build_check("kept", "mended", agent_reason="A template.")
 
-    check = add_remaining_faults(build_check("new"), earlier, build_check("kept", "new", "other"), is_joint=is_joint)
+    check = add_remaining_faults(build_check("new"), earlier, build_check("kept", "new", "other"), is_shared=is_joint)
 
     assert ([file.path for file in check.broken], check.broken_count) == (paths, len(paths))
     assert check.agent_reason == "A template."

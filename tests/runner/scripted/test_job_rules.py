@@ -6,7 +6,7 @@ from types import SimpleNamespace
 import pytest
 
 from bot.basics.vocabulary import PinKind, PinStage
-from bot.record.pins import PinRehearsal
+from bot.record.pins import PinTestInstall
 from bot.runner.git import reverting
 from bot.runner.git.author import UserCommitMaker
 from bot.runner.git.check import PathProblem
@@ -15,8 +15,8 @@ from bot.runner.git.diff import ABSENT_MODE, FileChange
 from bot.runner.jobs import head_merger
 from bot.runner.jobs.kinds import merge_test, pin, revert
 from bot.runner.jobs.pull_head import fetch_pull_head
-from bot.runner.libraries.stand_ins import PinnedSibling
-from bot.runner.pins import rehearsal
+from bot.runner.libraries.unmerged import PinnedSibling
+from bot.runner.pins import pin_test_install
 from bot.runner.pins.combination import Combination, CombinationBuilder
 from bot.runner.pins.merged_libraries import OutdatedPin
 from bot.runner.pins.moving import MovedPins, PinCommandFailed, PinMover
@@ -186,14 +186,14 @@ async def test_merge_with_stand_ins_passes_only_if_it_also_does_with_moved_pins(
         return Combination((), (), MovedPins("kept" if builder.keeps_unreleased else "moved", surroundings))
 
     monkeypatch.setattr(CombinationBuilder, "build", build)
-    monkeypatch.setattr(rehearsal, "describe_rehearsal", returning(PinRehearsal()))
-    monkeypatch.setattr(rehearsal, "build_lock_patch", returning(""))
+    monkeypatch.setattr(pin_test_install, "describe_test_install", returning(PinTestInstall()))
+    monkeypatch.setattr(pin_test_install, "build_lock_patch", returning(""))
     repository.runs = runs
     repository.add_library()
 
     report = await run_merge_test(session, monkeypatch, has_unmoved_pins=True, keeps_pins="keeps_pins" in scene)
 
-    expected = PinRehearsal(has_failed=outcome == "failed", do_old_pins_pass=do_old_pins_pass)
+    expected = PinTestInstall(has_failed=outcome == "failed", do_old_pins_pass=do_old_pins_pass)
     assert (report.outcome, report.rehearsal, session.pushes) == (outcome, None if outcome == "fault" else expected, [])
 
 

@@ -11,7 +11,7 @@ from bot.runner import meter
 from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.attempt.reviewing.review_run import ReviewRun
 from bot.runner.folder import SavedAttempt
-from bot.runner.saved_reviews import SavedReviews, WorkBeforeMend
+from bot.runner.saved_reviews import SavedReviews, WorkBeforeFix
 from bot.runner_api.reviews import BeginReview, ReportReview, ReviewAllowance
 from tests.runner.scripted.repository import TOKEN
 
@@ -66,7 +66,7 @@ async def test_saved_review_holds_only_for_its_turn_and_its_text_of_the_issue(at
 @pytest.mark.parametrize(("has_finished", "pushed"), [(True, "mend"), (False, "work")])
 async def test_restarted_runner_takes_back_a_half_done_mend(attempt, has_finished, pushed):
     record = attempt.workspace.record
-    before = WorkBeforeMend(replace(record, commit="work"), "", has_finished)
+    before = WorkBeforeFix(replace(record, commit="work"), "", has_finished)
     attempt.files.save_attempt(SavedAttempt(10, "judge", before_mend=before))
     record.commit = "mend"
     attempt.reviews = [""]

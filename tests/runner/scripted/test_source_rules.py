@@ -20,7 +20,7 @@ from bot.runner.pins.moving import PinCommandFailed
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.results import CommandRun, SuiteRun
 from bot.runner.testing.set_up import SetUpRun
-from bot.runner_api.merge_tests import UserTestJob
+from bot.runner_api.merge_tests import DependentTestJob
 from bot.runner_api.siblings import SiblingRepository
 from bot.toolchains.project_command import ProjectCommand
 from bot.toolchains.sources import NAMESAKE_WARNING
@@ -131,7 +131,7 @@ async def test_other_user_is_installed_only_if_its_check_of_sources_passes(
     monkeypatch.setattr(user_test, "_surround_with_libraries", returning(surroundings))
     monkeypatch.setattr(user_test, "check_library_sources", returning(failure))
     monkeypatch.setattr(user_test, "run_suite_on_base", returning(FAILED_PROPOSAL))
-    job = UserTestJob(
+    job = DependentTestJob(
         pull_request="acme/core#2",
         repository="acme/core",
         number=2,
@@ -144,9 +144,9 @@ async def test_other_user_is_installed_only_if_its_check_of_sources_passes(
 
     if outcome is None:  # The library is not to blame for what fails without it too.
         with pytest.raises(user_test._NotComparable):
-            await user_test._test_user(job, tester)
+            await user_test._test_dependent(job, tester)
         return
-    report = await user_test._test_user(job, tester)
+    report = await user_test._test_dependent(job, tester)
 
     assert (report.outcome, "user" in installed) == (outcome, failure is None)
     assert any("a source that the library names" in name for name in report.new_failures) == blames_source

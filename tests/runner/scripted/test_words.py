@@ -10,7 +10,7 @@ from bot.runner.folder import SavedAttempt
 from bot.runner.github.pulls import PullTexts
 from bot.runner.publishing.names import mark_own_title
 from bot.runner_api.agent_tools import Ask
-from bot.runner_api.runs import JointBranchTarget
+from bot.runner_api.runs import SharedBranchTarget
 from tests.runner.scripted.repository import TOKEN, returning
 
 pytestmark = pytest.mark.anyio
@@ -176,7 +176,7 @@ async def test_issue_that_joins_later_renames_the_pull_request_unless_a_person_h
     pulls.was_closed_unmerged = returning(value=False)
     pulls.read_texts = returning(PullTexts(title=shown, body=mark_own_title("", "feat: add has")))
     pulls.write_description = AsyncMock()
-    joint = JointBranchTarget(branch="ecos/plan", pull_request=2)
+    joint = SharedBranchTarget(branch="ecos/plan", pull_request=2)
 
     await attempt.run("work exited PULL REQUEST TITLE: feat: add has and remove", joint=joint)
 

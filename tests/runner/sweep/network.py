@@ -21,7 +21,7 @@ from bot.orchestrator.jobs import board
 from bot.runner.git import clone
 from bot.runner.github import sender as github
 from bot.runner.github import unclear_writes
-from bot.runner.publishing import joint_description
+from bot.runner.publishing import shared_description
 from bot.system.tasks import cancel_and_wait
 
 LATE_SECONDS = 0.3
@@ -50,7 +50,7 @@ def shorten_pauses(monkeypatch):
     for module in (github, clone):
         monkeypatch.setattr(module, "READ_PAUSES_SECONDS", (0,) * len(module.READ_PAUSES_SECONDS))
     monkeypatch.setattr(unclear_writes, "SETTLE_PAUSES_SECONDS", (0, 1.5 * LATE_SECONDS))
-    monkeypatch.setattr(joint_description, "SECTION_WAITS_SECONDS", (0,))
+    monkeypatch.setattr(shared_description, "SECTION_WAITS_SECONDS", (0,))
     monkeypatch.setattr(board, "MAX_PAUSE", 1_000)
 
 

@@ -4,11 +4,11 @@ import re
 from collections import Counter
 
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.joint_runs import find_joined_pull
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
 from bot.state.feature_tables.pull_tests import UNDELIVERED_RESULTS, find_commit_result
 from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS
 from bot.state.feature_tables.repair_causes import list_flaw_names
+from bot.state.feature_tables.shared_runs import find_joined_pull
 
 SUMMARY = "I did as asked"
 

@@ -24,7 +24,7 @@ from bot.runner_api.operations import TAKE_JOB
 from bot.state.feature_tables.accounts import get_profile_account
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.merges import MERGE_REQUESTS
-from bot.state.feature_tables.pin_rehearsals import is_rehearsal_due
+from bot.state.feature_tables.pin_test_installs import is_test_install_due
 from bot.state.feature_tables.pull_tests import find_pin_stage
 from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS
 from bot.state.feature_tables.repair_causes import list_flaw_names
@@ -157,7 +157,7 @@ class WholePath:
         return (
             sum(map(len, PUSHED_COMMITS.of(state).values())) >= deliveries
             and all(state.head_commits.get(pull.at) == pull.branch.head for pull in pulls)
-            and not any(list_flaw_names(pull.at, state) or is_rehearsal_due(pull.at, state) for pull in pulls)
+            and not any(list_flaw_names(pull.at, state) or is_test_install_due(pull.at, state) for pull in pulls)
         )
 
     async def _wait(self, step, condition):

@@ -25,7 +25,7 @@ from bot.runner.slots import AgentRunner
 from bot.runner_api import runs
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.holds import find_open_question
-from bot.state.feature_tables.repair_causes import list_repair_causes, takes_remarks
+from bot.state.feature_tables.repair_causes import list_repair_causes, takes_feedback
 from bot.system.tasks import cancel_and_wait
 from tests.runner.mornings.hosting import Hosting
 from tests.runner.talk import agent
@@ -155,7 +155,7 @@ class Day:
     def _is_in_review(self):
         pulls = self.lab.pulls()
         return len(pulls) == len(self.issues) and all(
-            takes_remarks(pull.at, self.state) and not list_repair_causes(pull.at, self.state)
+            takes_feedback(pull.at, self.state) and not list_repair_causes(pull.at, self.state)
             for (pull,) in pulls.values()
         )
 

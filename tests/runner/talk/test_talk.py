@@ -10,7 +10,7 @@ from bot.lab.demo.polling import PollAs
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import shop
 from bot.lab.sandbox.stories.ecosystem import SeedUser
-from bot.record.clients import REMARK_REASONS
+from bot.record.clients import FEEDBACK_REASONS
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from tests.choice import mark_long_except
 from tests.runner.machine import open_machine
@@ -74,7 +74,7 @@ def check_starts(day):
     for start in day.starts:
         if attempt := attempts.get(start.claim):
             assert (attempt.ending == "looped") == (start.deed == "loop")
-            remarks = [trigger for trigger in attempt.triggers if trigger.reason in REMARK_REASONS]
+            remarks = [trigger for trigger in attempt.triggers if trigger.reason in FEEDBACK_REASONS]
             assert remarks or not attempt.repairs, f"Nobody has asked for the repair that ended with {start.word}."
             # Words are no reply while the workspace has the diff of an earlier attempt.
             has_diff = "## The last attempt" in start.prompt or "## Work that is here already" in start.prompt

@@ -19,7 +19,7 @@ from bot.cli.terminal import Terminal
 from bot.cli.up.conventions.rule import MIN_PULLS, Convention, find_conventions
 from bot.config.folder import get_checked_conventions_path
 from bot.config.settings import read_settings
-from bot.features.agents.proposals.names import can_file_issues
+from bot.features.agents.split_drafts.names import can_file_issues
 from bot.features.pulls.merging.policy_key import add_policy_entries
 from bot.github.merged_pulls import (
     MAX_REPOSITORIES_PER_REQUEST,

@@ -1,1 +1,1 @@
-"""One entry of a proposal that stands for the same issue in each of several repositories."""
+"""One entry of a draft that stands for the same issue in each of several repositories."""

@@ -1,4 +1,4 @@
-"""Checks the copies and the order of a proposal, which people may have edited. Pure."""
+"""Checks the copies and the order of a draft, which people may have edited. Pure."""
 
 import re
 from collections.abc import Collection, Iterator, Sequence
@@ -6,34 +6,34 @@ from collections.abc import Collection, Iterator, Sequence
 from bot.basics.record import Record, replace
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.features.agents.batches.copy_names import parse_source
-from bot.features.agents.batches.order_block import parse_order_block
-from bot.features.agents.batches.remarks import read_warned_repositories
-from bot.features.agents.proposals.comment import WrittenIssue
-from bot.features.agents.proposals.names import (
+from bot.features.agents.batches.notes import read_warned_repositories
+from bot.features.agents.batches.recurring_change_block import parse_recurring_change_block
+from bot.features.agents.split_drafts.comment import WrittenIssue
+from bot.features.agents.split_drafts.names import (
     list_destination_repos,
     resolve_repository_field,
     resolve_repository_name,
     split_repository_field,
 )
-from bot.features.agents.proposals.texts import SplitMistake
+from bot.features.agents.split_drafts.texts import SplitMistake
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import MAX_CHOSEN_REPOSITORIES, PERIOD_BY_WORD, RepeatPeriod
-from bot.record.looks import COPY_PROFILE, CopySource, CopyTask
 from bot.record.policy import AGENT_NAME_PATTERN
+from bot.record.previews import COPY_PROFILE, CopySource, CopyTask
 from bot.state.visibility import may_show_code
 
 _COPY_VERSION = re.compile(r"[0-9a-f]{0,64}")
 
 
-class ProposedOrder(Record):
-    """What a proposal asks to have repeated."""
+class ProposedRecurringChange(Record):
+    """What a draft asks to have repeated."""
 
     period: RepeatPeriod
     script: str
     copy: CopySource | None
     repos: tuple[RepoId, ...]
     changes: tuple[tuple[RepoId, str], ...] = ()
-    """The digests of the changes that the proposal's look has found."""
+    """The digests of the changes that the draft's look has found."""
 
 
 def is_script_name(name: str) -> bool:
@@ -91,12 +91,14 @@ def _find_unfit_targets(
             yield SplitMistake(key, "copy-target", repo=repo)
 
 
-def read_order(proposal: str, plan: IssueId, audience: Audience) -> ProposedOrder | SplitMistake | None:
-    """Return the order that the text ``proposal`` asks for, or what is wrong with it, or None if it has none."""
-    written = parse_order_block(proposal)
+def read_recurring_change(
+    draft: str, plan: IssueId, audience: Audience
+) -> ProposedRecurringChange | SplitMistake | None:
+    """Return the order that the text ``draft`` asks for, or what is wrong with it, or None if it has none."""
+    written = parse_recurring_change_block(draft)
     if written is None:
         return None
-    warned = resolve_repository_field(" ".join(read_warned_repositories(proposal)), audience)
+    warned = resolve_repository_field(" ".join(read_warned_repositories(draft)), audience)
     destinations = list_destination_repos(plan, audience, warned)
     named = [resolve_repository_name(name, audience) for name in split_repository_field(written.repository)]
     repos = tuple(dict.fromkeys(repo for repo in named if repo is not None))
@@ -108,4 +110,4 @@ def read_order(proposal: str, plan: IssueId, audience: Audience) -> ProposedOrde
         return SplitMistake("", "order")
     if source and (mistake := next(_find_unfit_targets("", source, repos, audience), None)):
         return mistake
-    return ProposedOrder(period, written.script, source, repos)
+    return ProposedRecurringChange(period, written.script, source, repos)

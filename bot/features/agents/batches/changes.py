@@ -1,19 +1,19 @@
-"""Keeps what a proposal's look has found.
+"""Keeps what a draft's look has found.
 
 An order learns from it what the person has turned down, and a preflight where only documents change.
 """
 
 from bot.basics.vocabulary import RepoId
-from bot.record.looks import CopySource, Look
+from bot.record.previews import ChangePreview, CopySource
 
-LOOK_STEP = "look"
+PREVIEW_STEP = "look"
 """The step of a draft that has the digests."""
 
 
-def serialize_changes(look: Look, script: str) -> str:
-    lines = [f"{sighting.repo} {sighting.change}" for sighting in look.sightings if sighting.change]
-    with_documents = (sighting.repo for sighting in look.sightings if sighting.changes_only_documents)
-    lines += (_format_documents_line(repo, look.source or script) for repo in with_documents)
+def serialize_changes(preview: ChangePreview, script: str) -> str:
+    lines = [f"{sighting.repo} {sighting.change}" for sighting in preview.sightings if sighting.change]
+    with_documents = (sighting.repo for sighting in preview.sightings if sighting.changes_only_documents)
+    lines += (_format_documents_line(repo, preview.source or script) for repo in with_documents)
     return "\n".join(lines) or "nothing differs"
 
 

@@ -11,7 +11,7 @@ _SOURCE = re.compile(r"(?!\w:[\\/])(?P<repository>[\w.-]+(?:/[\w.-]+)?):(?P<path
 
 
 class WrittenSource(Record):
-    """The source of a copy, as a person or a proposal names it."""
+    """The source of a copy, as a person or a draft names it."""
 
     repository: str
     path: str

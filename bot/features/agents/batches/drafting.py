@@ -9,8 +9,8 @@ from bot.basics.vocabulary import OPERATOR, Permission, RepoId
 from bot.features.agents.batches.approval import is_script_name, resolve_source
 from bot.features.agents.batches.survey import Survey
 from bot.features.agents.batches.surveying import make_survey
-from bot.features.agents.looks.asking import LookFailed
-from bot.features.agents.proposals.repositories import list_given_repositories
+from bot.features.agents.previews.asking import PreviewFailed
+from bot.features.agents.split_drafts.repositories import list_given_repositories
 from bot.features.plans.drafts.table import Draft
 from bot.features.plans.drafts.writers.draft_writer import NoDraft, build_item_audience
 from bot.github import reader
@@ -18,9 +18,9 @@ from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault
 from bot.record.link import Provenance
-from bot.record.looks import CopySource, LookQuestion
+from bot.record.previews import CopySource, PreviewQuestion
 from bot.record.text import Span
-from bot.runner_api.looks import LookFailure
+from bot.runner_api.previews import PreviewFailure
 from bot.work.requests import list_split_requests
 
 
@@ -34,18 +34,18 @@ async def survey_for_draft(draft: Draft, task: str, repos: Sequence[RepoId], con
     audience = build_item_audience(draft.item, context)
     source = _read_source(draft.copy, audience) if draft.copy else None
     if source is None and not is_script_name(draft.script):
-        raise _refuse(LookFailure.UNKNOWN_SCRIPT)
+        raise _refuse(PreviewFailure.UNKNOWN_SCRIPT)
     forbidden = () if source else await _list_forbidden_repos(draft, repos, context)
     try:
         survey = await make_survey(
             [repo for repo in repos if repo not in forbidden],
-            LookQuestion(script=draft.script, copy=source, task=task),
+            PreviewQuestion(script=draft.script, copy=source, task=task),
             draft.item.repo,
             context,
             adds_copies=not is_for_existing_copies(draft, audience),
             list_requests=partial(list_split_requests, draft.item, draft.by, draft.at),
         )
-    except LookFailed as failure:
+    except PreviewFailed as failure:
         raise _refuse(failure.reason, str(failure)) from failure
     _require_something_to_propose(survey, draft)
     return replace(survey, forbidden=forbidden)
@@ -55,7 +55,7 @@ def _require_something_to_propose(survey: Survey, draft: Draft) -> None:
     if survey.has_changes:
         return
     if survey.failures:
-        raise _refuse(LookFailure.RUNNER_FAILED, survey.failures[0].fault)
+        raise _refuse(PreviewFailure.RUNNER_FAILED, survey.failures[0].fault)
     if not survey.repos:
         raise _refuse("unseen" if survey.unseen else "no-copies")
     if draft.every is None:
@@ -65,7 +65,7 @@ def _require_something_to_propose(survey: Survey, draft: Draft) -> None:
 def _read_source(value: Span | str, audience: Audience) -> CopySource:
     words = value if isinstance(value, str) else (audience.words(value.text) or "")[value.start : value.end]
     if (source := resolve_source(words, audience)) is None:
-        raise _refuse(LookFailure.SOURCE_MISSING)
+        raise _refuse(PreviewFailure.SOURCE_MISSING)
     return source
 
 

@@ -6,21 +6,21 @@ from dataclasses import dataclass, field
 
 from bot.basics.vocabulary import RepoId
 from bot.crews.brief import Brief
-from bot.crews.proposal import (
+from bot.crews.split_draft import (
     MAX_PROPOSED_BODY_LENGTH,
     MAX_PROPOSED_ISSUES,
     MAX_PROPOSED_TITLE_LENGTH,
     Passage,
     ProposedIssue,
 )
-from bot.features.agents.proposals.flaws import ProposalFlaw
-from bot.features.agents.proposals.names import may_file_for_plan
-from bot.features.agents.proposals.passages.whole_plan import read_whole_plan
-from bot.features.agents.proposals.repositories import list_chosen_repositories
-from bot.features.agents.proposals.text_check import TextChecker
-from bot.features.agents.proposals.verified import CheckedIssue
+from bot.features.agents.split_drafts.flaws import DraftFlaw
+from bot.features.agents.split_drafts.names import may_file_for_plan
+from bot.features.agents.split_drafts.passages.whole_plan import read_whole_plan
+from bot.features.agents.split_drafts.repositories import list_chosen_repositories
+from bot.features.agents.split_drafts.text_check import TextChecker
+from bot.features.agents.split_drafts.verified import CheckedIssue
 from bot.orchestrator.say.audience import Audience
-from bot.record.looks import CopyState, Sighting
+from bot.record.previews import CopyState, Sighting
 from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.text.bot_address import is_addressed_to_bot
 from bot.text.escape import format_code_block, format_inline_code
@@ -30,7 +30,7 @@ from bot.work.batches import has_batch_ended
 from bot.work.endings import find_reason_to_leave_out, is_dropped
 
 _ROOM_FOR_FENCES = 20
-_FLAWS_OF_PROSE = {ProposalFlaw.MARKUP, ProposalFlaw.MENTION, ProposalFlaw.UNKNOWN_ITEM}
+_FLAWS_OF_PROSE = {DraftFlaw.MARKUP, DraftFlaw.MENTION, DraftFlaw.UNKNOWN_ITEM}
 """The flaws that the same words do not have as code."""
 
 
@@ -106,8 +106,8 @@ def _list_repos_without_work(brief: Brief, audience: Audience) -> list[RepoId]:
     """
     state = audience.state
     plan = brief.target
-    earlier_rounds = BATCH_ISSUES.of(state) if has_batch_ended(plan, state) else ()
-    parts = (part for part in audience.work.find_parts(plan) if part not in earlier_rounds)
+    earlier_occurrences = BATCH_ISSUES.of(state) if has_batch_ended(plan, state) else ()
+    parts = (part for part in audience.work.find_parts(plan) if part not in earlier_occurrences)
     covered = {part.repo for part in parts if not is_dropped(part, state)}
     return [
         repo

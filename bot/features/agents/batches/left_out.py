@@ -1,7 +1,7 @@
 """Names the repositories without which the batch of a plan goes on. Pure."""
 
 from bot.basics.vocabulary import IssueId, Language
-from bot.features.agents.proposals.facts import SPLITS
+from bot.features.agents.split_drafts.facts import SPLITS
 from bot.orchestrator.say.audience import Audience
 from bot.text.templates import Markdown
 from bot.work.endings import is_left_out

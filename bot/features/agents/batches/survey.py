@@ -6,9 +6,9 @@ from operator import attrgetter
 
 from bot.basics.record import Record
 from bot.basics.vocabulary import RepoId
-from bot.features.plans.drafts.proposal_check import find_text_flaw
+from bot.features.plans.drafts.comment_check import find_text_flaw
 from bot.orchestrator.say.audience import Audience
-from bot.record.looks import CopyState, Look, NamedPaths, Sighting
+from bot.record.previews import ChangePreview, CopyState, NamedPaths, Sighting
 from bot.text.bot_address import is_hidden_character
 from bot.text.equal_diffs import group_equal
 from bot.text.escape import format_code_block, format_inline_code
@@ -17,7 +17,7 @@ from bot.text.templates import Markdown, MessageTemplates
 TEXTS = MessageTemplates(__file__)
 MAX_DIFF_CHARS = 6_000
 MAX_CHARS_OF_ALL_DIFFS = 20_000
-"""The room for diffs in a proposal. The review shows each of them whole."""
+"""The room for diffs in a draft. The review shows each of them whole."""
 MAX_CHARS_OF_ALL_PATHS = 5_000
 _GIT_HEADER = re.compile(r"index [0-9a-f]+\.\.")
 _STARTS_OF_INVISIBLE_MARKUP = re.compile(r"(?<=<)(?=[!?])|(?<=\])(?=:)|(?<=\[\])(?=\()")
@@ -26,7 +26,7 @@ _STARTS_OF_INVISIBLE_MARKUP = re.compile(r"(?<=<)(?=[!?])|(?<=\])(?=:)|(?<=\[\])
 class Survey(Record):
     """What a script or a copy would do in the repositories that were chosen for it."""
 
-    look: Look
+    look: ChangePreview
     unseen: tuple[RepoId, ...] = ()
     """The repositories that are left out, since code would reach readers who may not see it."""
     forbidden: tuple[RepoId, ...] = ()
@@ -164,7 +164,7 @@ def _render_diff(diff: str) -> str:
 
 
 def _reveal_markup(text: str) -> str:
-    """Give a backslash to all in ``text`` that could hide something, which a proposal may not do."""
+    """Give a backslash to all in ``text`` that could hide something, which a draft may not do."""
     text = "".join(ascii(character)[1:-1] if _is_unprintable(character) else character for character in text)
     return _STARTS_OF_INVISIBLE_MARKUP.sub(r"\\", text)
 

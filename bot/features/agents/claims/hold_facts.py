@@ -55,7 +55,7 @@ class AskCalled(FeatureInbound):
     not_planned: bool = False
     """Whether the caller proposes to drop the issue."""
     unchanged_in: IssueId | None = None
-    """The plan in whose joint run the caller found that the issue needs no change."""
+    """The plan in whose shared run the caller found that the issue needs no change."""
     found_nothing_to_mend: bool = False
     """Whether ``text`` says that no change is needed, in place of asking something."""
 

@@ -47,8 +47,8 @@ from bot.state.feature_tables.claims import (
 )
 from bot.state.feature_tables.consent import RequestKind, RequestNoted, WorkRequest
 from bot.state.feature_tables.holds import QuestionAnswer, find_open_question, list_excess_release_times
-from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
 from bot.state.feature_tables.repairs import is_open_same_repo_pull, is_persons_pull
+from bot.state.feature_tables.shared_runs import find_last_dependency_merge_time
 from bot.state.feature_tables.taken import find_taken_reason
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
@@ -144,7 +144,7 @@ def find_status_refusal(call: WorkCalled, work: WorkModel, *, is_runner: bool = 
 
 
 def _is_only_for_runners(pull: IssueId, state: State) -> bool:
-    """Return whether ``pull`` is a person's, or builds on an unmerged pull request of its joint run.
+    """Return whether ``pull`` is a person's, or builds on an unmerged pull request of its shared run.
 
     Only a runner is sure to push one tested commit, and has the unmerged code.
     """

@@ -6,7 +6,7 @@ The terminal imports this module, so it imports nothing of the state.
 from bot.basics.record import Record
 from bot.features.agents.split.choice.selectors import LeftOutRepositories
 
-MAX_LOOK_SECONDS = 3_600
+MAX_PREVIEW_SECONDS = 3_600
 
 
 class PlanText(Record):
@@ -91,10 +91,10 @@ class TypedPlan(Record):
     @property
     def pause_seconds(self) -> int:
         """The time that a preview may wait for a runner to look at the repositories."""
-        return MAX_LOOK_SECONDS
+        return MAX_PREVIEW_SECONDS
 
 
-class LookReport(Record):
+class PreviewReport(Record):
     """What a script or a copy would change, for the operator."""
 
     text: str
@@ -130,7 +130,7 @@ class TypedPlanPreview(Record):
     is_plan: bool = True
     """If not, an ordinary issue takes the place of the master issue."""
     is_batch: bool = False
-    """Whether nobody plans, and the proposal has the same issue for each repository."""
+    """Whether nobody plans, and the draft has the same issue for each repository."""
     left_out: tuple[LeftOutRepositories, ...] = ()
     without_users: tuple[str, ...] = ()
     """The libraries whose users were asked for, and of which ecos knows none."""
@@ -140,7 +140,7 @@ class TypedPlanPreview(Record):
     """The unfinished issues of ``issue``."""
     is_searched: bool = False
     """Whether a runner has looked at the repositories' files to choose them."""
-    look: LookReport | None = None
+    look: PreviewReport | None = None
 
     @property
     def terms(self) -> str:

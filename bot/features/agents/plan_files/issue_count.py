@@ -2,11 +2,11 @@
 
 from bot.basics.vocabulary import IssueId, TextId
 from bot.features.agents.plan_files.master_issue import PlanFile, render_description
-from bot.features.agents.proposals.names import get_mention_grammar
-from bot.features.agents.proposals.passages.file_text import encode_file_text
-from bot.features.agents.proposals.passages.tables import PlanVersion, StoredFile
-from bot.features.agents.proposals.passages.whole_plan import build_whole_plan
 from bot.features.agents.split.without_model.unit_splitter import count_issues
+from bot.features.agents.split_drafts.names import get_mention_grammar
+from bot.features.agents.split_drafts.passages.file_text import encode_file_text
+from bot.features.agents.split_drafts.passages.tables import PlanVersion, StoredFile
+from bot.features.agents.split_drafts.passages.whole_plan import build_whole_plan
 from bot.orchestrator.inputs.entries import OutlineResolver
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.plans import PLAN_ENTRIES, PlanEntries

@@ -9,10 +9,10 @@ from bot.basics.vocabulary import IssueId, ItemState, RepoId, TextId
 from bot.features.agents.plan_files.arguments import PlanText
 from bot.features.agents.plan_files.defusing import defuse_markdown
 from bot.features.agents.plan_files.merging import fingerprint_lines, merge_file_into_issue
-from bot.features.agents.proposals.passages.tables import STORED_FILES, PlanVersion
-from bot.features.agents.proposals.passages.whole_plan import build_whole_plan
+from bot.features.agents.split_drafts.passages.tables import STORED_FILES, PlanVersion
+from bot.features.agents.split_drafts.passages.whole_plan import build_whole_plan
 from bot.github.writes.marker import hash_text
-from bot.record.observed import STAND_IN_USER_ID
+from bot.record.observed import PLACEHOLDER_USER_ID
 from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.model import State
 from bot.state.repo_settings import resolve_settings
@@ -83,7 +83,7 @@ def list_master_issues(state: State, get_text: Callable[[TextId], str | None]) -
 
     Only an issue that ecos opened counts, since anybody can copy a mark.
     """
-    accounts = (STAND_IN_USER_ID, state.app and state.app.user)
+    accounts = (PLACEHOLDER_USER_ID, state.app and state.app.user)
     own_issues = (issue for issue in state.items.values() if issue.author.id in accounts)
     for issue in sorted(own_issues, key=lambda issue: issue.id):
         if issue.body is None or get_stored_marks(issue.id, state).marks.not_planned:

@@ -2,7 +2,7 @@
 
 import re
 
-from bot.crews.proposal import MAX_PROPOSED_ISSUES
+from bot.crews.split_draft import MAX_PROPOSED_ISSUES
 from bot.features.agents.plan_files.issue_count import count_issues_of_file
 from bot.features.agents.plan_files.master_issue import PlanFile
 from bot.features.agents.plan_files.refusal import FileRefusalReason, FileRefused

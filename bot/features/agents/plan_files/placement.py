@@ -7,9 +7,6 @@ from bot.basics.vocabulary import RepoId, Visibility
 from bot.features.agents.batches.surveying import may_survey
 from bot.features.agents.plan_files.arguments import TypedPlan
 from bot.features.agents.plan_files.refusal import FileRefusalReason, FileRefused
-from bot.features.agents.proposals.earlier_work.mentions import list_repositories_meant_by_items
-from bot.features.agents.proposals.names import can_file_issues, may_file_for_plan
-from bot.features.agents.proposals.repositories import find_named_repositories, find_repository_words
 from bot.features.agents.split.choice.rule import (
     ChoiceFacts,
     ChoiceRefused,
@@ -24,8 +21,11 @@ from bot.features.agents.split.choice.rule import (
     read_selectors,
 )
 from bot.features.agents.split.choice.selectors import reveals_code
+from bot.features.agents.split_drafts.earlier_work.mentions import list_repositories_meant_by_items
+from bot.features.agents.split_drafts.names import can_file_issues, may_file_for_plan
+from bot.features.agents.split_drafts.repositories import find_named_repositories, find_repository_words
 from bot.orchestrator.say.audience import Audience
-from bot.record.looks import CopySource
+from bot.record.previews import CopySource
 from bot.state.model import State
 from bot.state.visibility import may_readers_know, may_show_code
 

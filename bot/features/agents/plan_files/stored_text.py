@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from bot.basics.vocabulary import Index, Instant, IssueId
-from bot.features.agents.proposals.passages.tables import STORED_FILES, StoredFile
+from bot.features.agents.split_drafts.passages.tables import STORED_FILES, StoredFile
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation

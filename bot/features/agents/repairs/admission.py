@@ -1,4 +1,4 @@
-"""Admits a person's request for a repair, whether a command, a remark or feedback on a plan has made it."""
+"""Admits a person's request for a repair, whether a command, feedback or feedback on a plan has made it."""
 
 from collections.abc import Iterator
 
@@ -10,7 +10,7 @@ from bot.features.agents.claims.of_repairs.counting import build_count_facts, re
 from bot.features.agents.claims.of_repairs.facts import RepairsRecounted
 from bot.features.agents.repairs.hold_lifting import lift_holds_for_repair_request
 from bot.features.agents.repairs.messages import (
-    RemarkNoted,
+    FeedbackNoted,
     RepairStopsMerge,
     RepairWaits,
 )
@@ -68,7 +68,7 @@ def admit_request(
         situation = situation.with_facts_applied(given)
     with_request = situation.with_facts_applied(count_facts).known
     if is_agent_at_work(issue, state) and request not in list_postponed_requests(pull, issue, with_request):
-        reply = reply or RemarkNoted(issue, is_at_work=True)
+        reply = reply or FeedbackNoted(issue, is_at_work=True)
     answer = end_waits(issue, reply, situation, login=login, readers=readers)
     return replace(answer, facts=(*count_facts, *answer.facts))
 

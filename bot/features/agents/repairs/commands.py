@@ -10,14 +10,14 @@ from itertools import count
 from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, Permission
 from bot.commands.arguments import ArgumentParser, ArgumentSlot
+from bot.commands.canonical import format_feedback_argument, format_reference
 from bot.commands.canonical import format_item_argument as item_words
-from bot.commands.canonical import format_reference, format_remark_argument
 from bot.commands.command import Command, CommandText
 from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.features.agents.claims.of_repairs.facts import RepairNoted
 from bot.features.agents.repairs.admission import admit_request, end_waits, is_agent_at_work, list_request_read_keys
 from bot.features.agents.repairs.messages import (
-    RemarkNoted,
+    FeedbackNoted,
     RepairRefused,
     ScriptRunsAgain,
     list_candidate_pulls,
@@ -28,13 +28,18 @@ from bot.features.agents.repairs.persons_pulls import (
     find_request_obstacle,
     gather_sighting,
 )
+from bot.features.agents.repairs.plan_feedback import (
+    FEEDBACK_KEY_PREFIX,
+    PlanFeedbackRefused,
+    PlanTakesFeedback,
+    admit_plan_feedback,
+)
 from bot.features.agents.repairs.script_reruns import (
     RevertGivenToAgents,
     can_give_revert_to_agents,
     can_rerun_script,
     rerun_script,
 )
-from bot.features.agents.repairs.wishes import REMARK_KEY_PREFIX, PlanTakesWishes, WishRefused, admit_wish
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import (
     CommandAnswer,
@@ -61,8 +66,8 @@ from bot.state.feature_tables.agents import find_agent_by_bot_login
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.consent import RequestKind, RequestNoted, WorkRequest
-from bot.state.feature_tables.joint_runs import find_joined_pull
-from bot.state.feature_tables.repair_causes import find_issue_for_repair, takes_remarks
+from bot.state.feature_tables.plan_feedback import PlanFeedback, PlanFeedbackNoted, PlanFeedbackStage
+from bot.state.feature_tables.repair_causes import find_issue_for_repair, takes_feedback
 from bot.state.feature_tables.repairs import (
     RepairInstruction,
     RepairReason,
@@ -72,17 +77,17 @@ from bot.state.feature_tables.repairs import (
     is_persons_pull,
 )
 from bot.state.feature_tables.run_requests import find_script
+from bot.state.feature_tables.shared_runs import find_joined_pull
 from bot.state.feature_tables.standing_back import is_standing_back
-from bot.state.feature_tables.wishes import Wish, WishNoted, WishStage
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.text.mentions import ItemMention
 from bot.work.graph import find_reachable
-from bot.work.repairs import takes_early_remarks
+from bot.work.plan_feedback import takes_plan_feedback
+from bot.work.repairs import takes_early_feedback
 from bot.work.status import build_work_for_readers
-from bot.work.wishes import takes_wishes
 
-MAX_WISHES_PER_PULL = 20
+MAX_PLAN_FEEDBACK_PER_PULL = 20
 """The number of earlier repair requests with instructions (wishes) that are kept for one pull request."""
 ASKED_KEY_PREFIX = "asked:"
 """Begins the key of a request that this command has made."""
@@ -97,7 +102,7 @@ class Repair(Command):
 
 
 @kind("wish-typed")
-class WishTyped(FeatureDetail):
+class PlanFeedbackTyped(FeatureDetail):
     """The instructions for a repair that were typed in ``ecos repair ITEM WORDS`` or on the dashboard.
 
     They are stored as a text of their own, since no comment contains them.
@@ -124,7 +129,7 @@ COMMAND_SPEC = CommandSpec(
     build=lambda _: Repair(),
     read=_parse_repair_arguments,
     open_remark=lambda command: (command.target, command.wish),
-    words=lambda command: (*item_words(command.target), *format_remark_argument(command.wish)),
+    words=lambda command: (*item_words(command.target), *format_feedback_argument(command.wish)),
     usage="/ecos repair [<item>] [<words>]",
     examples=("/ecos repair", "/ecos repair acme/api#30", "/ecos repair acme/api#30 round half to even"),
 )
@@ -133,7 +138,7 @@ COMMAND_SPEC = CommandSpec(
 def _choose_pull(item: IssueId, state: State) -> IssueId | None:
     """Return the pull request that a request for ``item`` is about. Among several of people, it guesses none."""
     candidates = list_candidate_pulls(item, state)
-    if of_agents := [pull for pull in candidates if takes_remarks(pull, state)]:
+    if of_agents := [pull for pull in candidates if takes_feedback(pull, state)]:
         return of_agents[0]
     of_people = [pull for pull in candidates if is_persons_pull(pull, state)]
     return of_people[0] if len(of_people) == 1 else None
@@ -149,8 +154,8 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
     if not right.is_at_least(Permission.TRIAGE):
         return CommandAnswer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "repair", "triage"))
     by_agent = find_agent_by_bot_login(speaker.provenance.login, state) is not None
-    if PlanTakesWishes(item) in situation.observed.details and not by_agent:
-        return _handle_wish_for_plan(command, item, speaker, situation)
+    if PlanTakesFeedback(item) in situation.observed.details and not by_agent:
+        return _handle_feedback_for_plan(command, item, speaker, situation)
     pull = _choose_pull(item, state)
     revert = find_issue_for_repair(pull, state) if pull else item
     if revert and can_give_revert_to_agents(revert, state) and not by_agent:
@@ -159,8 +164,8 @@ def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> C
         if can_rerun_script(item, state) and not by_agent:
             rerun = rerun_script(item, speaker.provenance.login, state, situation.now)
             return CommandAnswer(_announce_script(item, speaker, state), (rerun,))
-        if takes_early_remarks(item, state) and not by_agent:
-            return _handle_early_remark(command, item, speaker, situation)
+        if takes_early_feedback(item, state) and not by_agent:
+            return _handle_early_feedback(command, item, speaker, situation)
         return CommandAnswer(RepairRefused(item))
     if is_persons_pull(pull, state):
         is_edit = any(text.incoming.edited for text in situation.heard if text.incoming.origin == speaker.origin)
@@ -178,14 +183,14 @@ def _record_request(
     state = situation.known
     origin = speaker.origin
     is_read_in_thread = origin is not None and origin.item == item == pull
-    wish = _find_wish(command, speaker, situation, is_read_in_thread=is_read_in_thread)
+    feedback = _find_plan_feedback(command, speaker, situation, is_read_in_thread=is_read_in_thread)
     repair = get_repair_state(pull, state)
     named_issue = item if find_joined_pull(item, state) == pull else None
     request = Request(
         _choose_request_key(repair, situation.cause),
         situation.now,
         written=speaker.at,
-        wish=wish,
+        wish=feedback,
         by_agent=by_agent,
         issue=named_issue,
         login=speaker.provenance.login,
@@ -196,17 +201,17 @@ def _record_request(
         address_digest=digest_address(command.target, origin) if origin else "",
         allows_push=is_persons_pull(pull, state),
     )
-    with_wishes = [
-        earlier for earlier in repair.requests if earlier.wish and not earlier.key.startswith(REMARK_KEY_PREFIX)
-    ][-MAX_WISHES_PER_PULL:]
-    with_comments = [earlier for earlier in repair.requests if earlier.text][-MAX_WISHES_PER_PULL:]
+    with_plan_feedback = [
+        earlier for earlier in repair.requests if earlier.wish and not earlier.key.startswith(FEEDBACK_KEY_PREFIX)
+    ][-MAX_PLAN_FEEDBACK_PER_PULL:]
+    with_comments = [earlier for earlier in repair.requests if earlier.text][-MAX_PLAN_FEEDBACK_PER_PULL:]
     kept_requests = (
         earlier
         for earlier in repair.requests
         if earlier.flaw is not RepairReason.ASKED
-        or earlier.key.startswith(REMARK_KEY_PREFIX)
+        or earlier.key.startswith(FEEDBACK_KEY_PREFIX)
         or earlier in with_comments
-        or (earlier in with_wishes if earlier.wish else earlier.issue != named_issue)
+        or (earlier in with_plan_feedback if earlier.wish else earlier.issue != named_issue)
     )
     repair = replace(repair, requests=(*kept_requests, request), refused_head="")
     if by_agent:
@@ -237,7 +242,7 @@ def _give_revert_to_agents(command: Repair, issue: IssueId, speaker: Speaker, si
     login = speaker.provenance.login
     given = RevertGivenToAgents(issue, Actor(speaker.provenance.by, login))
     later = situation.with_facts_applied((given,))
-    if _choose_pull(issue, later.known) or _find_wish(command, speaker, later, is_read_in_thread=False):
+    if _choose_pull(issue, later.known) or _find_plan_feedback(command, speaker, later, is_read_in_thread=False):
         answer = _handle_repair(command, speaker, later)
     else:
         readers = speaker.repository.id if speaker.repository else None
@@ -267,25 +272,25 @@ def _choose_request_key(repair: RepairState, cause: str) -> str:
 
 
 def digest_address(target: ItemMention | None, origin: Origin) -> str:
-    """Return the name by which a remark for ``target`` is found again once its comment is edited."""
+    """Return the name by which feedback for ``target`` is found again once its comment is edited."""
     return compute_command_digest(origin, format_reference(target) if target else "")
 
 
-def _handle_wish_for_plan(command: Repair, plan: IssueId, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    instruction = _find_wish(command, speaker, situation, is_read_in_thread=False)
+def _handle_feedback_for_plan(command: Repair, plan: IssueId, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    instruction = _find_plan_feedback(command, speaker, situation, is_read_in_thread=False)
     if instruction is None:
-        return CommandAnswer(WishRefused(lacks_words=True))
+        return CommandAnswer(PlanFeedbackRefused(lacks_words=True))
     if speaker.was_answered:  # The planner got it before a restore.
         return CommandAnswer(None)
     if speaker.origin and is_standing_back(situation.known):  # It would be planned twice.
         return CommandAnswer(LateCommandSkipped(LateCommandSkipReason.STOOD_BACK, "repair"))
-    answer = admit_wish(plan, _build_wish(instruction, speaker, situation), situation.known)
+    answer = admit_plan_feedback(plan, _build_plan_feedback(instruction, speaker, situation), situation.known)
     is_on_plan = speaker.origin is not None and speaker.origin.item == plan
     return replace(answer, message=None) if answer.facts and is_on_plan else answer
 
 
-def _build_wish(instruction: RepairInstruction, speaker: Speaker, situation: Situation) -> Wish:
-    return Wish(
+def _build_plan_feedback(instruction: RepairInstruction, speaker: Speaker, situation: Situation) -> PlanFeedback:
+    return PlanFeedback(
         key=f"{situation.cause}:{speaker.origin.comment if speaker.origin else 0}:{instruction.words.start}",
         by=Actor(speaker.provenance.by, speaker.provenance.login),
         words=instruction.words,
@@ -294,33 +299,33 @@ def _build_wish(instruction: RepairInstruction, speaker: Speaker, situation: Sit
     )
 
 
-def _handle_early_remark(command: Repair, issue: IssueId, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    """Keep a remark on ``issue`` as a wish: its next agent reads it, and it becomes a repair if it comes too late."""
-    instruction = _find_wish(command, speaker, situation, is_read_in_thread=False)
+def _handle_early_feedback(command: Repair, issue: IssueId, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    """Keep feedback on ``issue`` as feedback: its next agent reads it, and it becomes a repair if it comes too late."""
+    instruction = _find_plan_feedback(command, speaker, situation, is_read_in_thread=False)
     if instruction is None:
         return CommandAnswer(RepairRefused(issue))
     if speaker.was_answered:  # It was kept before a restore.
         return CommandAnswer(None)
     readers = speaker.repository.id if speaker.repository else None
-    reply = RemarkNoted(issue, is_at_work=is_agent_at_work(issue, situation.known))
+    reply = FeedbackNoted(issue, is_at_work=is_agent_at_work(issue, situation.known))
     answer = end_waits(issue, reply, situation, login=speaker.provenance.login, readers=readers)
     run = AGENT_RUNS.of(situation.known).get(issue)
-    is_typed = situation.observed.details.get(WishTyped) is not None
+    is_typed = situation.observed.details.get(PlanFeedbackTyped) is not None
     if not is_typed and speaker.origin and speaker.origin.item == issue and not (run and run.pull):
         return answer  # The agent reads it in the thread, with any later edit.
-    wish = _build_wish(instruction, speaker, situation)
-    wish = replace(wish, stage=WishStage.ANSWERED, recipients=(issue,), pending=(issue,))
-    return replace(answer, facts=(WishNoted(issue, wish.key, wish), *answer.facts))
+    feedback = _build_plan_feedback(instruction, speaker, situation)
+    feedback = replace(feedback, stage=PlanFeedbackStage.ANSWERED, recipients=(issue,), pending=(issue,))
+    return replace(answer, facts=(PlanFeedbackNoted(issue, feedback.key, feedback), *answer.facts))
 
 
-def _find_wish(
+def _find_plan_feedback(
     command: Repair, speaker: Speaker, situation: Situation, *, is_read_in_thread: bool
 ) -> RepairInstruction | None:
     """Return the instructions given with the command, or ``None`` if there are none to store.
 
     Those that are written on the pull request, and for all of it, are not stored: its agents read them there anyway.
     """
-    if typed := situation.observed.details.get(WishTyped):
+    if typed := situation.observed.details.get(PlanFeedbackTyped):
         return RepairInstruction(ClaimHolder(login=speaker.provenance.login), typed.words)
     in_own_line = Span(speaker.text, command.wish.start, command.wish.end) if command.wish else None
     words = speaker.remark or in_own_line
@@ -331,25 +336,25 @@ def _find_wish(
 
 async def _gather_details(request: GatherRequest, fetcher: GatherSources) -> GatheredDetails:
     """Store typed instructions, find the plans among the items to repair, and look at people's pull requests."""
-    details, texts = _store_typed_wish(request)
+    details, texts = _store_typed_plan_feedback(request)
     state = request.state
     items = {
         _find_target_item(command, thread, state) for command, thread in request.commands if isinstance(command, Repair)
     }
-    plans = (item for item in sorted(filter(None, items)) if takes_wishes(item, state))
+    plans = (item for item in sorted(filter(None, items)) if takes_plan_feedback(item, state))
     pulls = {_choose_pull(item, state) for item in items if item}
     of_people = sorted(pull for pull in pulls if pull and is_persons_pull(pull, state))
     sightings = [await gather_sighting(pull, request, fetcher) for pull in of_people]
-    return (*details, *map(PlanTakesWishes, plans), *sightings), texts
+    return (*details, *map(PlanTakesFeedback, plans), *sightings), texts
 
 
-def _store_typed_wish(request: GatherRequest) -> GatheredDetails:
+def _store_typed_plan_feedback(request: GatherRequest) -> GatheredDetails:
     """Store the instructions for a repair that were typed on the terminal or on the dashboard.
 
     The stored text is erased together with the item that it is about.
     """
     if isinstance(request.inbound, DashboardCommandSubmitted) and request.inbound.remark:
-        return (WishTyped(request.inbound.remark),), ()
+        return (PlanFeedbackTyped(request.inbound.remark),), ()
     if not isinstance(request.inbound, TerminalCommandSubmitted):
         return (), ()
     for command, _ in request.commands:
@@ -357,7 +362,7 @@ def _store_typed_wish(request: GatherRequest) -> GatheredDetails:
             continue
         if item := _find_target_item(command, None, request.state):
             text = make_salted_text(command.wish.words, request.salt(), Place(item.repo, item.number))
-            return (WishTyped(Span(text.id, 0, len(text.content))),), (text,)
+            return (PlanFeedbackTyped(Span(text.id, 0, len(text.content))),), (text,)
     return (), ()
 
 

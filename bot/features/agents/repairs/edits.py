@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
-from bot.commands.remarks import Remark
+from bot.commands.feedback import FeedbackSpan
 from bot.features.agents.claims.of_repairs.facts import RepairNoted
 from bot.features.agents.repairs.commands import ASKED_KEY_PREFIX, digest_address
 from bot.features.agents.repairs.tracking import list_repair_read_keys
@@ -44,20 +44,22 @@ def _update_requests(repair: RepairState, update: TextUpdate, cause: str) -> Ite
         if not is_editors or request.key.startswith(f"{ASKED_KEY_PREFIX}{cause}:"):
             yield request
             continue
-        alike = (remark for remark in unmatched if digest_address(remark.target, origin) == request.address_digest)
-        if remark := next(alike, None):
-            unmatched.remove(remark)
-            yield _reword_request(request, remark, update)
+        alike = (
+            feedback for feedback in unmatched if digest_address(feedback.target, origin) == request.address_digest
+        )
+        if feedback := next(alike, None):
+            unmatched.remove(feedback)
+            yield _reword_request(request, feedback, update)
         elif request.key in repair.handed:
             yield request
 
 
-def _reword_request(request: Request, remark: Remark, update: TextUpdate) -> Request:
+def _reword_request(request: Request, feedback: FeedbackSpan, update: TextUpdate) -> Request:
     text = update.incoming.text
     # Where others have written too, any line may be theirs, even that of the command.
-    if update.incoming.has_other_author or not (request.wish and remark.words and text):
+    if update.incoming.has_other_author or not (request.wish and feedback.words and text):
         return request
-    return replace(request, wish=replace(request.wish, words=Span(text, remark.words.start, remark.words.end)))
+    return replace(request, wish=replace(request.wish, words=Span(text, feedback.words.start, feedback.words.end)))
 
 
 def _is_made_at(request: Request, origin: Origin) -> bool:

@@ -6,7 +6,7 @@ Their rule runs after the rule that records branches, since it reads the branche
 from bot.features.agents.repairs import (
     commands,
     edits,
-    remarks,
+    sent_feedback,
     tracking,
     watcher,
 )
@@ -18,8 +18,8 @@ FEATURE = Feature(
     commands=(commands.COMMAND_SPEC,),
     command_handlers=(commands.COMMAND_HANDLER,),
     tables=(REPAIRS, MERGED_PULL_MAKERS),
-    rules=(tracking.track_repairs, watcher.decide_recount, remarks.decide_remarks, edits.follow_edit),
+    rules=(tracking.track_repairs, watcher.decide_recount, sent_feedback.decide_feedback, edits.follow_edit),
     workers=(watcher.RepairWatcher,),
-    decision_inputs=(tracking.NEEDS, commands.NEEDS, remarks.NEEDS, edits.NEEDS),
+    decision_inputs=(tracking.NEEDS, commands.NEEDS, sent_feedback.NEEDS, edits.NEEDS),
     event_sources=(EVENTS,),
 )

@@ -1,4 +1,4 @@
-"""Selects the findings that a repair can mend, in the words that people are shown. Pure."""
+"""Selects the findings that a repair can fix, in the words that people are shown. Pure."""
 
 from collections.abc import Iterator, Mapping
 
@@ -59,7 +59,7 @@ def word_as_plain_text(finding: Finding) -> str:
     """Say what happened, and give the evidence with one name on each line."""
     worded = word_finding(finding, Language.ENGLISH)
     paragraphs = [worded.words]
-    for remark in worded.details:
-        more = word_unshown_names(remark, len(remark.names), Language.ENGLISH)
-        paragraphs.append("\n".join(filter(None, (remark.words, *remark.names, more, remark.quote))))
+    for feedback in worded.details:
+        more = word_unshown_names(feedback, len(feedback.names), Language.ENGLISH)
+        paragraphs.append("\n".join(filter(None, (feedback.words, *feedback.names, more, feedback.quote))))
     return clean_output("\n\n".join(paragraphs))

@@ -60,8 +60,8 @@ class RepairStopsMerge(Message):
 
 
 @kind("remark-noted")
-class RemarkNoted(Message):
-    """The reply that a remark goes to the next agent of the issue ``item``, before more of its work is published."""
+class FeedbackNoted(Message):
+    """The reply that feedback goes to the next agent of the issue ``item``, before more of its work is published."""
 
     item: IssueId
     is_at_work: bool

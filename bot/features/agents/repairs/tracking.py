@@ -18,7 +18,6 @@ from bot.record.snapshots import Actor, ItemSnapshot, ReviewStance
 from bot.state.feature_tables.agents import find_agent_by_bot_login, is_registered_bot
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import CLAIMS, find_closing_items, list_issues_closed_by
-from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.repair_causes import find_issue_for_repair
 from bot.state.feature_tables.repairs import (
     REPAIRS,
@@ -30,6 +29,7 @@ from bot.state.feature_tables.repairs import (
     get_repair_state,
     is_open_same_repo_pull,
 )
+from bot.state.feature_tables.shared_runs import list_pull_members
 from bot.state.keys import make_item_key
 from bot.state.model import State
 

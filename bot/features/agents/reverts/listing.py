@@ -4,7 +4,6 @@ from collections.abc import Callable, Collection, Sequence
 
 from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, IssueRef, ItemState, RepoId
-from bot.features.agents.proposals.names import can_file_issues
 from bot.features.agents.reverts import reverted_work
 from bot.features.agents.reverts.facts import (
     REVERT_PLANS,
@@ -22,6 +21,7 @@ from bot.features.agents.reverts.merged_change import (
     is_known_to_have_merge,
 )
 from bot.features.agents.runs.drops.plan_effects import RightsLookup
+from bot.features.agents.split_drafts.names import can_file_issues
 from bot.features.pulls.merging.remote.remote_repository import (
     MergeablePull,
     RemoteRepository,
@@ -33,8 +33,8 @@ from bot.github.objects import GitHubItem, GitHubRepository
 from bot.github.pulls import Send
 from bot.record.reverts import MergedChange, RevertTask
 from bot.state.base_branches import find_configured_base, is_side_branch
-from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.reverts import REVERT_ISSUES
+from bot.state.feature_tables.shared_runs import has_state
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
 from bot.state.visibility import may_readers_know

@@ -3,7 +3,7 @@
 from copy import replace
 
 from bot.basics.vocabulary import DraftId, Index, Instant, IssueId
-from bot.crews.proposal import MAX_PROPOSED_TITLE_LENGTH
+from bot.crews.split_draft import MAX_PROPOSED_TITLE_LENGTH
 from bot.features.agents.reverts.facts import REVERT_PLANS, RevertPlan
 from bot.features.agents.reverts.texts import TEXTS
 from bot.github.writes.new_issue import IssueFiled, NewIssue, close_duplicate_issues, file_issue

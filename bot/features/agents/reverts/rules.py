@@ -4,7 +4,6 @@ from collections.abc import Collection, Iterator
 
 from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, Permission
-from bot.features.agents.proposals.facts import SplitApproved, SplitPart, hide_local_login
 from bot.features.agents.reverts.facts import (
     REVERT_PLANS,
     RevertAdvanced,
@@ -22,6 +21,7 @@ from bot.features.agents.reverts.listing import is_being_filed
 from bot.features.agents.reverts.opening import OpenRevert
 from bot.features.agents.reverts.texts import RevertOpened, WorkReverted
 from bot.features.agents.runs.drops.facts import DropChanged
+from bot.features.agents.split_drafts.facts import SplitApproved, SplitPart, hide_local_login
 from bot.features.plans.drafts.handlers import make_draft_id
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
@@ -33,8 +33,8 @@ from bot.record.link import Provenance
 from bot.record.reverts import REVERT_PROFILE
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.drops import DropStage, IssueDrop
-from bot.state.feature_tables.joint_runs import TogetherChosen
 from bot.state.feature_tables.reverts import REVERT_ISSUES, find_revert_task
+from bot.state.feature_tables.shared_runs import TogetherChosen
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.state.visibility import may_readers_know

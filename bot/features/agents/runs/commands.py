@@ -36,9 +36,9 @@ from bot.state.feature_tables.attempts import (
 )
 from bot.state.feature_tables.claims import find_closing_items, list_issues_closed_by
 from bot.state.feature_tables.holds import find_open_question
-from bot.state.feature_tables.joint_runs import find_first_member
 from bot.state.feature_tables.repair_causes import find_issue_for_repair
 from bot.state.feature_tables.repairs import is_push_allowed
+from bot.state.feature_tables.shared_runs import find_first_member
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.text.mentions import ItemMention

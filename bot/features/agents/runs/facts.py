@@ -30,11 +30,11 @@ from bot.state.feature_tables.attempts import (
 )
 from bot.state.feature_tables.bookings import AttemptBooking, LimitSettings, Usage
 from bot.state.feature_tables.claims import ClaimHolder
-from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS, WorkflowDiff
 from bot.state.feature_tables.pull_tests import CommitResult
 from bot.state.feature_tables.pushed_commits import PushedCommit
 from bot.state.feature_tables.run_requests import find_script
+from bot.state.feature_tables.shared_runs import list_pull_members
 from bot.state.model import State
 
 
@@ -67,9 +67,9 @@ class StartCalled(FeatureInbound):
     question: TextId | None = None
     """The text to post instead of starting the attempt, if the agent run turns out to have that ``need``."""
     joint: IssueId | None = None
-    """The plan in whose joint run the issue begins."""
+    """The plan in whose shared run the issue begins."""
     basis: tuple[IssueId, ...] = ()
-    """The unmerged issues of that joint run that the issue builds on."""
+    """The unmerged issues of that shared run that the issue builds on."""
     chain: tuple[str, ...] = ()
     """The runner's profile and its fallbacks, if it has any. The agent of ``by`` is one of them."""
 
@@ -115,7 +115,7 @@ class EndCalled(FeatureInbound):
     given_back: tuple[tuple[IssueId, Index], ...] = ()
     """The earlier attempts that failed for the same fault of the profile, with their tokens."""
     branch: str = ""
-    """The branch of ``pull``, if the issue belongs to a joint run."""
+    """The branch of ``pull``, if the issue belongs to a shared run."""
     pushed: PushedCommit | None = field(name="delivery", default=None)
     result: CommitResult | None = None
     set_up_fault: SetUpFault | None = None

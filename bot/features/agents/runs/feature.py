@@ -2,12 +2,12 @@
 
 from bot.features.agents.runs import (
     commands,
-    joint_rules,
     merge_test_facts,
     pin_facts,
     push_rules,
     requests,
     rules,
+    shared_run_rules,
 )
 from bot.features.agents.runs.bookings import decisions as booking_decisions
 from bot.features.agents.runs.jobs import waits
@@ -20,13 +20,13 @@ from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.job_waits import JOB_WAITS, TOLD_REQUESTS
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS
-from bot.state.feature_tables.merge_tests import MERGE_TEST_REGISTRATIONS, MERGE_TESTS, USER_TESTS
+from bot.state.feature_tables.merge_tests import DEPENDENT_TESTS, MERGE_TEST_REGISTRATIONS, MERGE_TESTS
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS
 from bot.state.feature_tables.pull_tests import PULL_TESTS, UNDELIVERED_RESULTS
 from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
+from bot.state.feature_tables.shared_runs import SHARED_RUN_MEMBERS, SHARED_RUNS
 
 FEATURE = Feature(
     commands=(commands.COMMAND_SPEC,),
@@ -35,12 +35,12 @@ FEATURE = Feature(
         AGENT_RUNS,
         PROFILE_ACCOUNTS,
         RUN_REQUESTS,
-        JOINT_RUNS,
-        JOINT_RUN_MEMBERS,
+        SHARED_RUNS,
+        SHARED_RUN_MEMBERS,
         PUSHED_COMMITS,
         PULL_TESTS,
         MERGE_TESTS,
-        USER_TESTS,
+        DEPENDENT_TESTS,
         MERGE_TEST_REGISTRATIONS,
         UNDELIVERED_RESULTS,
         PENDING_PUSHES,
@@ -51,8 +51,8 @@ FEATURE = Feature(
     rules=(
         rules.decide_runner_call,
         requests.decide_run_request,
-        requests.request_wished_issues,
-        joint_rules.decide_together,
+        requests.request_issues_from_feedback,
+        shared_run_rules.decide_together,
         merge_test_facts.decide_merge_test,
         pin_facts.decide_test_report,
         push_rules.decide_push,

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.features.agents.claims.of_repairs.facts import RepairNoted
-from bot.features.agents.runs.joint_rules import build_retest_request
+from bot.features.agents.runs.shared_run_rules import build_retest_request
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
@@ -16,10 +16,10 @@ from bot.record.log_text import LogFormatter
 from bot.record.merge_tests import MergeTestRegistration
 from bot.state.feature_tables.accounts import PROFILES_PLACEHOLDER_ITEM
 from bot.state.feature_tables.merge_tests import (
+    DEPENDENT_TESTS,
     MAX_TESTS_PER_PULL,
     MERGE_TEST_REGISTRATIONS,
     MERGE_TESTS,
-    USER_TESTS,
     MergeTest,
     MergeTestOutcome,
     list_finished_tests,
@@ -57,7 +57,7 @@ class MergeTested(Fact):
 
 
 @kind("user-test-called")
-class UserTestCalled(FeatureInbound):
+class DependentTestCalled(FeatureInbound):
     """A runner reports the test of a library's user with the pull request ``item``."""
 
     item: IssueId
@@ -69,16 +69,16 @@ class UserTestCalled(FeatureInbound):
 
 
 @kind("user-tested")
-class UserTested(Fact):
+class DependentTested(Fact):
     """A runner has tested a library's user with the pull request ``item``."""
 
     item: IssueId
     test: MergeTest
 
     def fold(self, branch: State, index: Index, now: Instant) -> None:
-        user = self.test.files[0].repo
-        of_others = (test for test in USER_TESTS.of(branch).get(self.item, ()) if test.files[0].repo != user)
-        USER_TESTS.put(branch, self.item, (*of_others, replace(self.test, entry=index)), index)
+        dependent = self.test.files[0].repo
+        of_others = (test for test in DEPENDENT_TESTS.of(branch).get(self.item, ()) if test.files[0].repo != dependent)
+        DEPENDENT_TESTS.put(branch, self.item, (*of_others, replace(self.test, entry=index)), index)
 
     def describe(self, log: LogFormatter) -> str:
         # The library's user is not named, since it may be hidden from the readers of the pull request.
@@ -130,14 +130,14 @@ def decide_merge_test(inbound: Inbound, situation: Situation) -> Decision:
             if test.is_script_outdated and is_agent_pull(pull, state):
                 facts.append(RepairNoted(pull, add_conflict(get_repair_state(pull, state), test.head, situation.now)))
             return Decision((*facts, TerminalCommandAnswered(())))
-        case UserTestCalled(pull, test):
-            return Decision((UserTested(pull, test), TerminalCommandAnswered(())))
+        case DependentTestCalled(pull, test):
+            return Decision((DependentTested(pull, test), TerminalCommandAnswered(())))
         case _:
             return EMPTY_DECISION
 
 
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
-    if isinstance(inbound, MergeTestCalled | UserTestCalled):
+    if isinstance(inbound, MergeTestCalled | DependentTestCalled):
         yield make_item_key(inbound.item)
 
 

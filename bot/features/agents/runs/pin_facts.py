@@ -1,12 +1,12 @@
-"""Records the test results of pull requests, and what keeps one from passing without its stand-ins. Pure."""
+"""Records the test results of pull requests, and what keeps one from passing without its unmerged libraries. Pure."""
 
 from collections.abc import Iterator
 
 from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId, PinStage
 from bot.features.agents.claims.of_repairs.facts import RepairNoted
-from bot.features.agents.runs.joint_rules import build_retest_request
 from bot.features.agents.runs.retired_kinds import PushAnnounced
+from bot.features.agents.runs.shared_run_rules import build_retest_request
 from bot.features.pulls.merging.request.facts import MergeStepDue, find_requested_pull
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
@@ -33,7 +33,7 @@ MAX_TRIES_PER_HEAD = 5
 
 @kind("pins-called")
 class PinsCalled(FeatureInbound):
-    """A runner reports that the pull request ``item`` passes without stand-ins, or why it does not."""
+    """A runner reports that the pull request ``item`` passes without unmerged libraries, or why it does not."""
 
     item: IssueId
     result: CommitResult | None = None
@@ -168,16 +168,16 @@ def add_result(earlier: tuple[CommitResult, ...], new: CommitResult) -> tuple[Co
     same_commit = next((result for result in earlier if result.commit == new.commit), None)
     if same_commit and not new.moved_from:
         new = replace(new, moved_from=same_commit.moved_from, moved_pins=same_commit.moved_pins)
-    # While a pin is kept, the result with its stand-in says what a later request must move.
+    # While a pin is kept, the result with its unmerged library says what a later request must move.
     others = (result for result in earlier if result.commit != new.commit or (new.kept_pins and result.stand_ins))
     results = [*others, new]
     tries = [result for result in results if new.moved_from and result.moved_from == new.moved_from]
     if len(tries) > MAX_TRIES_PER_HEAD:
         results.remove(tries[0])
     if len(results) > MAX_RESULTS_PER_PULL:
-        # Without the last result that needed stand-ins, nothing would hold the merge.
-        last_with_stand_ins = [result for result in results if result.stand_ins][-1:]
-        results.remove(next(result for result in results if result not in last_with_stand_ins))
+        # Without the last result that needed unmerged libraries, nothing would hold the merge.
+        last_with_unmerged_libraries = [result for result in results if result.stand_ins][-1:]
+        results.remove(next(result for result in results if result not in last_with_unmerged_libraries))
     return tuple(results)
 
 

@@ -40,7 +40,7 @@ class PushedWorkFound(FeatureInbound):
     token: Index
     pull: IssueId
     branch: str
-    """The branch of ``pull``, if the issue belongs to a joint run."""
+    """The branch of ``pull``, if the issue belongs to a shared run."""
     has_commit: bool
     """Whether ``pull`` has the very commit that was announced."""
 

@@ -11,10 +11,9 @@ from bot.basics.vocabulary import IssueId, ItemState
 from bot.features.agents.claims.of_repairs import rules as repairs
 from bot.features.agents.claims.of_repairs.facts import RepairNoted
 from bot.features.agents.repairs.tracking import record_pull_maker
-from bot.features.agents.runs import joint_rules
+from bot.features.agents.runs import shared_run_rules
 from bot.features.agents.runs.bookings.limits import has_running_attempt
 from bot.features.agents.runs.facts import EndCalled
-from bot.features.agents.runs.joint_facts import MemberChanged
 from bot.features.agents.runs.pin_facts import UndeliveredResultChanged, deliver_result
 from bot.features.agents.runs.push_facts import (
     PendingPushChanged,
@@ -23,6 +22,7 @@ from bot.features.agents.runs.push_facts import (
     PushCompleted,
     PushedWorkFound,
 )
+from bot.features.agents.runs.shared_run_facts import MemberChanged
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
@@ -33,11 +33,11 @@ from bot.state.feature_tables.accounts import PROFILES_PLACEHOLDER_ITEM, find_bo
 from bot.state.feature_tables.attempts import AGENT_RUNS, Run
 from bot.state.feature_tables.bookings import AttemptBooking
 from bot.state.feature_tables.claims import CLAIMS, find_closing_pull
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, has_state, list_run_members
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES, PendingPush
 from bot.state.feature_tables.pull_tests import UNDELIVERED_RESULTS
 from bot.state.feature_tables.pushed_commits import PushedCommit
 from bot.state.feature_tables.repairs import get_repair_state
+from bot.state.feature_tables.shared_runs import SHARED_RUN_MEMBERS, has_state, list_run_members
 from bot.state.keys import make_item_key
 from bot.state.model import State
 
@@ -97,7 +97,7 @@ def _build_push(profile: str, booking: AttemptBooking, pushed: PushedCommit | No
         runner=booking.runner,
         token=booking.token,
         pushed=pushed,
-        member=JOINT_RUN_MEMBERS.of(state).get(booking.item),
+        member=SHARED_RUN_MEMBERS.of(state).get(booking.item),
         repaired_pull=repaired_pull,
         repaired_causes=get_repair_state(repaired_pull, state).handed if repaired_pull else (),
     )
@@ -150,12 +150,12 @@ def _record_maker(found: PushedWorkFound, push: PendingPush, situation: Situatio
 
 
 def _restore_membership(found: PushedWorkFound, push: PendingPush, situation: Situation) -> Iterator[Fact]:
-    """Yield the fact that puts the issue back into its joint run, as one whose attempt is about to end."""
+    """Yield the fact that puts the issue back into its shared run, as one whose attempt is about to end."""
     member = push.member
     if member is None or push.repaired_pull:
         return
     # While the issue was out of the run, nothing noted new commits of what it builds on.
-    graph = joint_rules.map_needed_repositories(member.plan, situation.known)
+    graph = shared_run_rules.map_needed_repositories(member.plan, situation.known)
     needs_retest = bool(member.needs or graph[found.item.repo])
     yield MemberChanged(found.item, replace(member, needs_retest=needs_retest))
 
@@ -172,7 +172,7 @@ def _deliver_work(found: PushedWorkFound, push: PendingPush, situation: Situatio
         branch=found.branch,
         pushed=pushed and replace(pushed, pull=found.pull),
     )
-    yield from joint_rules.decide_member_end(call, found.item, found.pull, state, situation.now)
+    yield from shared_run_rules.decide_member_end(call, found.item, found.pull, state, situation.now)
     if result := UNDELIVERED_RESULTS.of(state).get(found.item):
         yield from deliver_result(found.item, found.pull, result, state)
 
@@ -186,7 +186,7 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, PushedWorkFound):
         items.add(inbound.pull)
         if (push := PENDING_PUSHES.of(state).get(inbound.item)) and push.member:
-            items.update(push.member.needs, joint_rules.list_joint_run_items(push.member.plan, state))
+            items.update(push.member.needs, shared_run_rules.list_shared_run_items(push.member.plan, state))
     yield from map(make_item_key, sorted(items))
 
 

@@ -48,7 +48,7 @@ class PushWatcher(FeatureWorker):
     async def _settle_pushes(self, earlier_times: dict[_DueRead, Instant]) -> dict[_DueRead, Instant]:
         """Propose all that is due, and return when each read of GitHub is to be repeated."""
         context = self._context
-        # A result with stand-ins holds a merge, so it must not wait for the end of its attempt.
+        # A result with unmerged libraries holds a merge, so it must not wait for the end of its attempt.
         for found in _find_announced_heads(context.state):
             await self._propose(found)
         due_times = {due_read: earlier_times.get(due_read, Instant(0)) for due_read in _list_due_reads(context.state)}
@@ -83,8 +83,8 @@ class PushWatcher(FeatureWorker):
         if not has_commit and (push.repaired_pull or not is_described):
             return None
         # The name of any other branch has words of the issue's title, which must stay erasable.
-        joint_branch = branch if push.member else ""
-        return PushedWorkFound(issue, push.token, pull, joint_branch, has_commit)
+        shared_branch = branch if push.member else ""
+        return PushedWorkFound(issue, push.token, pull, shared_branch, has_commit)
 
     async def _contains_commit(self, pull: IssueId, head: str, commit: str) -> bool:
         """Return whether ``commit`` is ``head`` or one of its ancestors. Raises Outage."""

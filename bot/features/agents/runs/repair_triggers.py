@@ -23,14 +23,14 @@ def list_repair_triggers(pull: IssueId, issue: IssueId, state: State) -> tuple[R
 
 
 def build_request_trigger(request: Request) -> RepairTrigger:
-    wish = request.wish
-    place = wish.place if wish else None
+    feedback = request.wish
+    place = feedback.place if feedback else None
     return RepairTrigger(
         reason=request.flaw.value,
         at=request.at,
-        login=wish.by.login if wish else request.login,
+        login=feedback.by.login if feedback else request.login,
         text=request.text,
-        wish=wish.words if wish else None,
+        wish=feedback.words if feedback else None,
         path=place.path if place else None,
         line=place.line if place else None,
         review=request.review,

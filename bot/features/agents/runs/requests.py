@@ -8,8 +8,8 @@ from collections.abc import Iterator
 from bot.basics.record import Record, replace
 from bot.basics.vocabulary import Index, Instant, IssueId, TextId
 from bot.features.agents.claims.messages import WorkRefusalReason, WorkRefused
-from bot.features.agents.proposals.facts import SPLITS
 from bot.features.agents.split.rules import SplitAdvanced
+from bot.features.agents.split_drafts.facts import SPLITS
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
@@ -20,8 +20,8 @@ from bot.record.log_text import LogFormatter
 from bot.state.feature_tables.approvals import AgentWorkApproval, TextApproved
 from bot.state.feature_tables.claims import GIVEN_BACK_BY
 from bot.state.feature_tables.consent import ConsentGiven
+from bot.state.feature_tables.plan_feedback import PlanFeedbackStage, list_plan_feedback
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, RunRequest
-from bot.state.feature_tables.wishes import WishStage, list_wishes
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.work.status import is_open_issue_in_served_repo
@@ -82,13 +82,17 @@ def decide_run_request(inbound: Inbound, situation: Situation) -> Decision:
     return Decision((TextApproved(item, approval), *facts))
 
 
-def request_wished_issues(inbound: Inbound, situation: Situation) -> Decision:
-    """Give the newly filed issues of a wish to the profile that works on the rest of their plan."""
+def request_issues_from_feedback(inbound: Inbound, situation: Situation) -> Decision:
+    """Give the newly filed issues of feedback to the profile that works on the rest of their plan."""
     if not isinstance(inbound, SplitAdvanced):
         return EMPTY_DECISION
     state = situation.known
     split = SPLITS.of(state).get(inbound.item)
-    requests = (wish.run_request for wish in list_wishes(inbound.item, state) if wish.stage is WishStage.PROPOSED)
+    requests = (
+        feedback.run_request
+        for feedback in list_plan_feedback(inbound.item, state)
+        if feedback.stage is PlanFeedbackStage.PROPOSED
+    )
     request = next(requests, None)
     if request is None or split is None or split.undone:
         return EMPTY_DECISION

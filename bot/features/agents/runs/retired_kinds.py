@@ -18,7 +18,7 @@ from bot.state.model import State
 
 @kind("push-announced")
 class PushAnnounced(FeatureInbound):
-    """A runner is about to push a commit for the issue ``item``, which has passed with stand-ins."""
+    """A runner is about to push a commit for the issue ``item``, which has passed with unmerged libraries."""
 
     item: IssueId
     result: CommitResult

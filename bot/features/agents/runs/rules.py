@@ -17,7 +17,7 @@ from bot.features.agents.claims.of_repairs.second_run import doubt_failures
 from bot.features.agents.claims.rules import evaluate_work_call
 from bot.features.agents.repairs import replies
 from bot.features.agents.repairs.tracking import record_pull_maker
-from bot.features.agents.runs import fallbacks, joint_rules, push_rules
+from bot.features.agents.runs import fallbacks, push_rules, shared_run_rules
 from bot.features.agents.runs.bookings.decisions import charge_lost_review
 from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.runs.bookings.metering import apply_report, compute_charge
@@ -38,9 +38,9 @@ from bot.features.agents.runs.facts import (
     apply_attempt_end,
     prepare_run,
 )
-from bot.features.agents.runs.joint_facts import ProofAmended, TogetherCalled
 from bot.features.agents.runs.pin_facts import deliver_result
 from bot.features.agents.runs.repair_triggers import list_repair_triggers
+from bot.features.agents.runs.shared_run_facts import ProofAmended, TogetherCalled
 from bot.features.agents.runs.turns.batches import select_deciding_runs
 from bot.features.agents.runs.turns.guard import StartGuard
 from bot.features.agents.runs.workflows.facts import decide_to_keep_workflows
@@ -56,9 +56,9 @@ from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt, Interven
 from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.bookings import AttemptBooking, pick_larger_cost
 from bot.state.feature_tables.claims import CLAIMS, Claim, ClaimHolder, find_closing_items
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.repair_causes import list_flaw_names, list_open_repair_requests
 from bot.state.feature_tables.repairs import RepairReason
+from bot.state.feature_tables.shared_runs import SHARED_RUN_MEMBERS
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.work.graph import find_reachable
@@ -131,9 +131,9 @@ def decide_attempt_start(call: StartCalled, state: State, now: Instant) -> Decis
     guard = StartGuard(budget, call.runner, call.closed, named_issue=call.plan)
     if guard.find_obstacle(item, call.joint, call.basis, is_repair=is_repair):
         return EMPTY_DECISION
-    if not is_repair and not joint_rules.is_start_in_chosen_run(item, call.joint, call.basis, state):
+    if not is_repair and not shared_run_rules.is_start_in_chosen_run(item, call.joint, call.basis, state):
         return EMPTY_DECISION
-    shares_pull = not joint_rules.needs_new_pull(item, call.joint, state)
+    shares_pull = not shared_run_rules.needs_new_pull(item, call.joint, state)
     claim_call = WorkCalled(item, WorkCallVerb.CLAIM, call.by, lasting=call.lasting, pull=call.pull)
     if isinstance(claim_facts := evaluate_work_call(claim_call, state, now), WorkRefused):
         return EMPTY_DECISION
@@ -166,7 +166,7 @@ def decide_attempt_start(call: StartCalled, state: State, now: Instant) -> Decis
     booking = replace(booking, most_time=most_time, most_cost=most_cost, declared=call.declared)
     booking = replace(booking, shares_pull=shares_pull)
     begun = AttemptBegun(item, attempt, booking, call.plan, call.skills, call.chain)
-    membership_facts = () if is_repair else joint_rules.decide_member_start(item, call.joint, call.basis, state)
+    membership_facts = () if is_repair else shared_run_rules.decide_member_start(item, call.joint, call.basis, state)
     return Decision(
         (*(_adapt_repair_fact_to_runner(fact, run, state) for fact in claim_facts), begun, *membership_facts)
     )
@@ -286,7 +286,7 @@ def _doubt_failures(ended: AttemptEnded, state: State, now: Instant) -> tuple[Fa
 
 
 def _decide_attempt_end(call: EndCalled, situation: Situation) -> Decision:
-    """Decide the end of an attempt: charge it, settle its claim, and update its joint run."""
+    """Decide the end of an attempt: charge it, settle its claim, and update its shared run."""
     state = situation.known
     if (booking := find_booking(call.profile, call.token, state)) is None:
         return Decision(decide_late_charge(call, state))
@@ -303,10 +303,10 @@ def _decide_attempt_end(call: EndCalled, situation: Situation) -> Decision:
         claim_decision += replies.post_reply(item, call.profile, call.reply, state)
     if call.amended_proof:
         claim_decision += Decision((ProofAmended(item, call.amended_proof, call.lacks_work),))
-    # Settling the claim and updating the joint run may both write the repair record of the pull request.
-    if item in JOINT_RUN_MEMBERS.of(state):
+    # Settling the claim and updating the shared run may both write the repair record of the pull request.
+    if item in SHARED_RUN_MEMBERS.of(state):
         state = situation.with_facts_applied(claim_decision.facts).known
-    membership_facts = tuple(joint_rules.decide_member_end(call, item, ended.pull, state, situation.now))
+    membership_facts = tuple(shared_run_rules.decide_member_end(call, item, ended.pull, state, situation.now))
     test_facts = deliver_result(item, ended.pull, call.result, state) if ended.pull and call.result else ()
     push_facts = push_rules.decide_push_at_attempt_end(call, booking, situation.known)
     return claim_decision + Decision((*membership_facts, *test_facts, *push_facts))
@@ -335,7 +335,7 @@ def _settle_claim(call: EndCalled, ended: AttemptEnded, booking: AttemptBooking,
         return Decision((ended,))
     if ended.ending is AgentAttemptEnding.REPLIED and claim.pull:
         after_end = situation.with_facts_applied((ended,)).known
-        return Decision((ended, *replies.settle_remarks(item, claim.pull, after_end, situation.now)))
+        return Decision((ended, *replies.settle_feedback(item, claim.pull, after_end, situation.now)))
     release_facts = (*repairs.uncount_postponed_repair(item, state), ClaimEnded(item, End.RELEASED, waits=True))
     release_facts += tuple(decide_to_keep_workflows(call, booking, claim, state))
     need = find_need_after_attempt(ended, booking, state, situation.now)
@@ -411,10 +411,10 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, EndCalled):
         yield from (make_item_key(earlier_item) for earlier_item, _ in inbound.given_back)
     if not isinstance(inbound, BeatCalled):
-        member = JOINT_RUN_MEMBERS.of(state).get(item)
-        joint_plan = inbound.joint if isinstance(inbound, StartCalled) else None
-        for plan in filter(None, (joint_plan, member.plan if member else None)):
-            yield from map(make_item_key, joint_rules.list_joint_run_items(plan, state))
+        member = SHARED_RUN_MEMBERS.of(state).get(item)
+        shared_run_plan = inbound.joint if isinstance(inbound, StartCalled) else None
+        for plan in filter(None, (shared_run_plan, member.plan if member else None)):
+            yield from map(make_item_key, shared_run_rules.list_shared_run_items(plan, state))
 
 
 NEEDS = DecisionNeeds(_list_read_keys)

@@ -29,7 +29,7 @@ class TurnCause(StrEnum):
     """Only the tests must run again, and more commits are about to come."""
     FIRST_AHEAD = "first-ahead"
     """The same change is being tried in another repository first."""
-    PIN_REHEARSAL = "pin-trial"
+    PIN_TEST_INSTALL = "pin-trial"
     """A runner tries to move the pins of the pull request. A failure would give it back to an agent."""
     CHECKS_PENDING = "checks-pending"
     """An agent's new commit lacks results of CI, or a person's commit that of ``ecos / tests``."""
@@ -37,8 +37,8 @@ class TurnCause(StrEnum):
     """A check did not start, or failed for a reason outside the pull request, and must run again."""
     CATCHING_UP = "catching-up"
     """ecos has just started, or has yet to see the effect of something that just happened."""
-    WISH = "wish"
-    """The planner reads a person's wish for the plan."""
+    PLAN_FEEDBACK = "wish"
+    """The planner reads a person's feedback for the plan."""
     RESERVED = "reserved"
     """The repair is left to the agent that made the pull request, for a limited time."""
     KEPT_ELSEWHERE = "kept-elsewhere"
@@ -50,13 +50,13 @@ class TurnCause(StrEnum):
     """The runner or its agent had a fault, and is tried again later."""
     BLOCKED = "blocked"
     JOINED = "joined"
-    """The issue's work is done, and is reviewed once the rest of its joint run is."""
+    """The issue's work is done, and is reviewed once the rest of its shared run is."""
     LATER_WORKFLOWS = "later-workflows"
     """The issue's change of workflows is approved together with those that its plan is about to get."""
-    NEXT_ROUND = "next-round"
-    """Starting the issue now would make two pull requests of its joint run wait for each other."""
+    NEXT_OCCURRENCE = "next-round"
+    """Starting the issue now would make two pull requests of its shared run wait for each other."""
     CLOSED_PULL = "closed-pull"
-    """The joint run's pull request was closed, and another issue has the question about that."""
+    """The shared run's pull request was closed, and another issue has the question about that."""
 
     STANDS_BACK = "stands-back"
     NO_RUNNER = "no-runner"
@@ -136,11 +136,11 @@ _MOVER_BY_CAUSE = {
     TurnCause.SLOTS_PER_REPOSITORY: Mover.RUNNER,
     TurnCause.LATER_TESTS: Mover.RUNNER,
     TurnCause.FIRST_AHEAD: Mover.RUNNER,
-    TurnCause.PIN_REHEARSAL: Mover.RUNNER,
+    TurnCause.PIN_TEST_INSTALL: Mover.RUNNER,
     TurnCause.CHECKS_PENDING: Mover.CI,
     TurnCause.CI: Mover.CI,
     TurnCause.CATCHING_UP: Mover.TIME,
-    TurnCause.WISH: Mover.TIME,
+    TurnCause.PLAN_FEEDBACK: Mover.TIME,
     TurnCause.RESERVED: Mover.TIME,
     TurnCause.KEPT_ELSEWHERE: Mover.TIME,
     TurnCause.MERGING: Mover.TIME,
@@ -148,7 +148,7 @@ _MOVER_BY_CAUSE = {
     TurnCause.BLOCKED: Mover.OTHER_WORK,
     TurnCause.JOINED: Mover.OTHER_WORK,
     TurnCause.LATER_WORKFLOWS: Mover.OTHER_WORK,
-    TurnCause.NEXT_ROUND: Mover.OTHER_WORK,
+    TurnCause.NEXT_OCCURRENCE: Mover.OTHER_WORK,
     TurnCause.CLOSED_PULL: Mover.OTHER_WORK,
 }
 """Every other cause makes it a person's turn."""

@@ -5,7 +5,7 @@ from typing import Any
 
 from bot.basics.vocabulary import Permission
 from bot.commands.arguments import ArgumentParser, ArgumentSlot, suggest_similar_word
-from bot.commands.canonical import CanonicalWords, format_reference, format_remark_argument
+from bot.commands.canonical import CanonicalWords, format_feedback_argument, format_reference
 from bot.commands.command import Command, CommandText
 from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.commands.words import CommandWord
@@ -122,7 +122,7 @@ def _format_command_arguments(command: Session) -> CanonicalWords:
     issue = format_reference(command.issue) if command.issue else None
     values = zip(_OPTION_PLACEHOLDERS, (command.replicas, command.sync_strategy, command.timestamp), strict=True)
     options = (f'--{name} "{value}"' for name, value in values if value is not None)
-    return (issue, command.id, *options, f"--{command.verb}", *format_remark_argument(command.text))
+    return (issue, command.id, *options, f"--{command.verb}", *format_feedback_argument(command.text))
 
 
 COMMAND_SPEC = CommandSpec(

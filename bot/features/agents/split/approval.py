@@ -1,43 +1,43 @@
-"""Reads the approved version of a proposal, verifies it again, and decides whether its issues are filed."""
+"""Reads the approved version of a draft, verifies it again, and decides whether its issues are filed."""
 
 from collections.abc import Collection, Iterator, Mapping
 
 from bot.basics.record import replace
 from bot.basics.vocabulary import OPERATOR, DraftId, IssueId, RepoId, TextId, UserId
 from bot.crews.brief import Brief
-from bot.crews.proposal import Proposal, ProposedIssue
+from bot.crews.split_draft import ProposedIssue, SplitDraft
 from bot.features.agents.batches.approval import (
-    ProposedOrder,
+    ProposedRecurringChange,
     find_copy_mistakes,
     is_script_name,
     leave_repos_to_overwrites,
     read_copy_task,
-    read_order,
+    read_recurring_change,
 )
-from bot.features.agents.batches.changes import LOOK_STEP, parse_changes
-from bot.features.agents.batches.remarks import read_warned_repositories
-from bot.features.agents.orders.facts import OrderGiven
-from bot.features.agents.proposals import comment
-from bot.features.agents.proposals.entry_dependencies import MAX_FILED_ISSUES
-from bot.features.agents.proposals.facts import SPLITS, NewDependency, SplitApproved, SplitPart, hide_local_login
-from bot.features.agents.proposals.flaws import ProposalFlaw, ProposalProblem
-from bot.features.agents.proposals.inheritance import inherit_needs
-from bot.features.agents.proposals.names import (
-    list_destination_repos,
-    resolve_item_name,
-    resolve_repository_name,
-    split_repository_field,
-)
-from bot.features.agents.proposals.passages.whole_plan import get_plan_version, read_whole_plan
-from bot.features.agents.proposals.repositories import list_chosen_repositories
-from bot.features.agents.proposals.texts import SplitMistake, SplitRefused
-from bot.features.agents.proposals.verified import VerifiedProposal
+from bot.features.agents.batches.changes import PREVIEW_STEP, parse_changes
+from bot.features.agents.batches.notes import read_warned_repositories
+from bot.features.agents.recurring_changes.facts import RecurringChangeGiven
 from bot.features.agents.split.dependencies.approval import check_ticked_dependencies
 from bot.features.agents.split.open_lines import find_filed_lines
 from bot.features.agents.split.plan_title import find_replaced_title
 from bot.features.agents.split.rights import fetch_write_rights
 from bot.features.agents.split.run_choice import RunOptions, choose_run, read_run_options
-from bot.features.agents.split.verify import verify_proposal
+from bot.features.agents.split.verify import verify_draft
+from bot.features.agents.split_drafts import comment
+from bot.features.agents.split_drafts.entry_dependencies import MAX_FILED_ISSUES
+from bot.features.agents.split_drafts.facts import SPLITS, NewDependency, SplitApproved, SplitPart, hide_local_login
+from bot.features.agents.split_drafts.flaws import DraftFlaw, DraftProblem
+from bot.features.agents.split_drafts.inheritance import inherit_needs
+from bot.features.agents.split_drafts.names import (
+    list_destination_repos,
+    resolve_item_name,
+    resolve_repository_name,
+    split_repository_field,
+)
+from bot.features.agents.split_drafts.passages.whole_plan import get_plan_version, read_whole_plan
+from bot.features.agents.split_drafts.repositories import list_chosen_repositories
+from bot.features.agents.split_drafts.texts import SplitMistake, SplitRefused
+from bot.features.agents.split_drafts.verified import VerifiedDraft
 from bot.features.plans.drafts.approved import DraftApproved
 from bot.features.plans.drafts.needs import list_drafts_being_approved
 from bot.features.plans.drafts.stamps import compute_item_stamp
@@ -59,8 +59,8 @@ from bot.record.kind import Fact, kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.snapshots import Actor
 from bot.record.text import Span, TextLookup
-from bot.state.feature_tables.joint_runs import TogetherChosen
 from bot.state.feature_tables.plans import PLAN_ENTRIES, TrackingChanged
+from bot.state.feature_tables.shared_runs import TogetherChosen
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
 from bot.state.visibility import may_readers_know
@@ -74,7 +74,7 @@ MAX_REPORTED_MISTAKES = 20
 
 @kind("split-read")
 class SplitRead(FeatureDetail):
-    """The issues and dependencies that the version ``body`` of a split's proposal asks for, and its mistakes."""
+    """The issues and dependencies that the version ``body`` of a split's draft asks for, and its mistakes."""
 
     draft: DraftId
     body: TextId
@@ -82,12 +82,12 @@ class SplitRead(FeatureDetail):
     mistakes: tuple[SplitMistake, ...]
     by: UserId
     writable: tuple[RepoId, ...]
-    """Those of the proposal's repositories in which the approver ``by`` may write."""
+    """Those of the draft's repositories in which the approver ``by`` may write."""
     dependencies: tuple[NewDependency, ...] = ()
     run_options: RunOptions = RunOptions()
-    order: ProposedOrder | None = None
+    order: ProposedRecurringChange | None = None
     replaced_title: TextId | None = None
-    """The plan's title, if the proposal gives it another."""
+    """The plan's title, if the draft gives it another."""
 
 
 def is_split_stale(draft: Draft, state: State) -> bool:
@@ -116,11 +116,11 @@ def approve_split(approved: DraftApproved, situation: Situation) -> tuple[Fact, 
     matching = (
         detail for detail in details if (detail.draft, detail.body, detail.by) == (draft_id, approved.body, by.by)
     )
-    if (proposal := next(matching, None)) is None:
+    if (split_draft := next(matching, None)) is None:
         return MistakeNoted(MistakeKind.DRAFT_NOT_SHOWN, suggestion=draft_id)
-    mistakes = [*proposal.mistakes, *_iter_forbidden_writes(proposal)]
-    order = proposal.order
-    if not (proposal.parts or proposal.dependencies or order or mistakes):
+    mistakes = [*split_draft.mistakes, *_iter_forbidden_writes(split_draft)]
+    recurring_change = split_draft.order
+    if not (split_draft.parts or split_draft.dependencies or recurring_change or mistakes):
         mistakes.append(SplitMistake("", "nothing"))
     if by.by != OPERATOR and any(edit.invalidates_approval(by.by, approved.at) for edit in draft.edits):
         mistakes.append(SplitMistake("", "just-edited"))
@@ -129,54 +129,62 @@ def approve_split(approved: DraftApproved, situation: Situation) -> tuple[Fact, 
     approver = hide_local_login(by)
     choice = choose_run(
         draft.item,
-        proposal.run_options,
+        split_draft.run_options,
         situation.known,
         together=approved.together,
         by=Actor(approver.by, approver.login),
-        writable=proposal.writable,
+        writable=split_draft.writable,
     )
     if isinstance(choice, SplitMistake):
         mistakes.append(choice)
     if mistakes:
         return SplitRefused(draft_id, tuple(mistakes[:MAX_REPORTED_MISTAKES]))
-    has_passages = any(part.passages for part in proposal.parts)
+    has_passages = any(part.passages for part in split_draft.parts)
     split = SplitApproved(
         item=draft.item,
         draft=draft_id,
         body=approved.body,
         provenance=approver,
-        parts=proposal.parts,
-        dependencies=proposal.dependencies,
+        parts=split_draft.parts,
+        dependencies=split_draft.dependencies,
         plan_version=get_plan_version(draft.item, situation.known) if has_passages else None,
         agent=draft.agent,
-        replaced_title=proposal.replaced_title,
+        replaced_title=split_draft.replaced_title,
     )
     facts: list[Fact] = [split]
     if draft.item not in find_master_issues(situation.known):
         facts.append(TrackingChanged(draft.item, tracked=True, provenance=approver))
     if isinstance(choice, TogetherChosen):
         facts.append(choice)
-    if order:
+    if recurring_change:
         facts.append(
-            OrderGiven(draft.item, approver, order.period, order.script, order.copy, order.repos, order.changes)
+            RecurringChangeGiven(
+                draft.item,
+                approver,
+                recurring_change.period,
+                recurring_change.script,
+                recurring_change.copy,
+                recurring_change.repos,
+                recurring_change.changes,
+            )
         )
     return tuple(facts)
 
 
-def _iter_forbidden_writes(proposal: SplitRead) -> Iterator[SplitMistake]:
-    """Yield a mistake for each write of ``proposal`` in a repository where its approver may not write."""
-    for part in proposal.parts:
-        if part.repo not in proposal.writable and not part.is_left_out:
+def _iter_forbidden_writes(split_draft: SplitRead) -> Iterator[SplitMistake]:
+    """Yield a mistake for each write of ``split_draft`` in a repository where its approver may not write."""
+    for part in split_draft.parts:
+        if part.repo not in split_draft.writable and not part.is_left_out:
             yield SplitMistake(part.entry, "forbidden", repo=part.repo if part.is_in_batch else None)
-    for dependency in proposal.dependencies:
-        if dependency.link.source.repo not in proposal.writable:
+    for dependency in split_draft.dependencies:
+        if dependency.link.source.repo not in split_draft.writable:
             yield SplitMistake(dependency.key, "forbidden-dependency")
-    for part in proposal.parts:
+    for part in split_draft.parts:
         for item in part.holds_up:
-            if item.repo not in proposal.writable:
+            if item.repo not in split_draft.writable:
                 yield SplitMistake(part.entry, "forbidden-waiting", item)
-    for repo in proposal.order.repos if proposal.order else ():
-        if repo not in proposal.writable:
+    for repo in split_draft.order.repos if split_draft.order else ():
+        if repo not in split_draft.writable:
             yield SplitMistake("", "forbidden-order", repo=repo)
 
 
@@ -200,11 +208,11 @@ async def _read_approved_splits(asked: GatherRequest, asking: GatherSources) -> 
             repos |= {item.repo for part in parts for item in part.holds_up}
             run_options = read_run_options(draft.item, asked.state)
             repos.update(run_options.repos)
-            order = _read_order(draft, audience)
-            if isinstance(order, SplitMistake):
-                mistakes += (order,)
-                order = None
-            repos.update(order.repos if order else ())
+            recurring_change = _read_recurring_change(draft, audience)
+            if isinstance(recurring_change, SplitMistake):
+                mistakes += (recurring_change,)
+                recurring_change = None
+            repos.update(recurring_change.repos if recurring_change else ())
             only_in_batches = {part.repo for part in parts} - {part.repo for part in parts if not part.is_in_batch}
             rights = await fetch_write_rights(sorted(repos), asked, asking, dispensable=only_in_batches)
             parts = tuple(replace(part, is_left_out=part.is_left_out or part.repo in rights.failing) for part in parts)
@@ -220,22 +228,22 @@ async def _read_approved_splits(asked: GatherRequest, asking: GatherSources) -> 
                     writable=rights.writable,
                     dependencies=dependencies,
                     run_options=run_options,
-                    order=order,
+                    order=recurring_change,
                     replaced_title=find_replaced_title(contents[draft.body], draft.item, audience),
                 )
             )
     return tuple(details), ()
 
 
-def _read_order(draft: Draft, audience: Audience) -> ProposedOrder | SplitMistake | None:
-    """Return the order of a proposal that a person has asked for with ``--every``. No other text can give one."""
+def _read_recurring_change(draft: Draft, audience: Audience) -> ProposedRecurringChange | SplitMistake | None:
+    """Return the order of a draft that a person has asked for with ``--every``. No other text can give one."""
     if draft.every is None or draft.body is None:
         return None
-    order = read_order(audience.words(draft.body) or "", draft.item, audience)
-    look = dict(draft.steps).get(LOOK_STEP)
-    if look is None or not isinstance(order, ProposedOrder):
-        return order
-    return replace(order, changes=parse_changes(audience.words(look) or ""))
+    recurring_change = read_recurring_change(audience.words(draft.body) or "", draft.item, audience)
+    look = dict(draft.steps).get(PREVIEW_STEP)
+    if look is None or not isinstance(recurring_change, ProposedRecurringChange):
+        return recurring_change
+    return replace(recurring_change, changes=parse_changes(audience.words(look) or ""))
 
 
 def list_issue_mistakes(draft: Draft, state: State, get_text: TextLookup) -> tuple[SplitMistake, ...]:
@@ -247,18 +255,18 @@ def list_issue_mistakes(draft: Draft, state: State, get_text: TextLookup) -> tup
 
 
 def _list_texts_to_verify(draft: Draft, state: State) -> tuple[TextId, ...]:
-    """List the stored texts of a proposal and of its plan."""
+    """List the stored texts of a draft and of its plan."""
     entries = PLAN_ENTRIES.of(state).get(draft.item)
     plan_texts = get_plan_version(draft.item, state).texts
     entries_text = entries.text if entries else None
-    return tuple(filter(None, (draft.body, *plan_texts, entries_text, dict(draft.steps).get(LOOK_STEP))))
+    return tuple(filter(None, (draft.body, *plan_texts, entries_text, dict(draft.steps).get(PREVIEW_STEP))))
 
 
 def _parse_and_verify_parts(
     version: TextId, plan: IssueId, state: State, contents: Mapping[TextId, str]
 ) -> tuple[tuple[SplitPart, ...], tuple[SplitMistake, ...]]:
-    """Parse and verify the ``version`` of a proposal, and return its ticked issues as parts, and its mistakes."""
-    parsed = comment.parse_proposal(contents[version])
+    """Parse and verify the ``version`` of a draft, and return its ticked issues as parts, and its mistakes."""
+    parsed = comment.parse_split_draft(contents[version])
     snapshot = state.items[plan]
     repository = state.repositories[plan.repo].snapshot
     audience = Audience(state, contents.get, "", repository)
@@ -274,19 +282,19 @@ def _parse_and_verify_parts(
         text=f"{whole.text}\n{whole.description}",
         chosen_repositories=read_warned_repositories(contents[version]),
     )
-    ticked = Proposal(tuple(_list_ticked_issues(parsed)), (), title=comment.parse_plan_title(contents[version]) or "")
-    verified = verify_proposal(ticked, brief, audience, by_model=False)
+    ticked = SplitDraft(tuple(_list_ticked_issues(parsed)), (), title=comment.parse_plan_title(contents[version]) or "")
+    verified = verify_draft(ticked, brief, audience, by_model=False)
     starts = _map_line_numbers_to_starts(plan, state, contents)
     issues_by_key = {issue.key: issue for issue in parsed.issues}
 
     def locate_mistake(key: str, flaw_name: str, value: str) -> SplitMistake:
-        """Return a mistake that points at the wrong ``value`` in the proposal's text, if it is found there."""
+        """Return a mistake that points at the wrong ``value`` in the draft's text, if it is found there."""
         offset = comment.find_offset_in_block(value, key, contents[version])
         if offset < 0 and value:  # It is inherited from an unticked issue above.
             offset = contents[version].find(value)
         return SplitMistake(key, flaw_name, words=Span(version, offset, offset + len(value)) if offset >= 0 else None)
 
-    def list_mistakes_for(problem: ProposalProblem) -> list[SplitMistake]:
+    def list_mistakes_for(problem: DraftProblem) -> list[SplitMistake]:
         """Return a mistake for each wrong value behind ``problem``, or else one for the problem as a whole."""
         destinations = list_destination_repos(plan, audience, list_chosen_repositories(brief, audience))
         values = _list_wrong_values(problem, parsed, destinations, audience)
@@ -318,12 +326,12 @@ def _parse_and_verify_parts(
         return (), (SplitMistake("", "file-missing"),)
     parts = _build_parts(verified, parsed, starts, plan, audience)
     if len(parts) > MAX_FILED_ISSUES:
-        return (), (SplitMistake("", ProposalFlaw.TOO_MANY.value),)
+        return (), (SplitMistake("", DraftFlaw.TOO_MANY.value),)
     return parts, (*mistakes, *_list_duplicate_mistakes(parts, plan, audience))
 
 
 def _build_parts(
-    verified: VerifiedProposal, parsed: comment.Read, starts: Mapping[str, int], plan: IssueId, audience: Audience
+    verified: VerifiedDraft, parsed: comment.Read, starts: Mapping[str, int], plan: IssueId, audience: Audience
 ) -> tuple[SplitPart, ...]:
     """Build a part for each repository of each verified issue. ``starts`` has the offset of each line of the plan."""
     issues_by_key = {issue.key: issue for issue in parsed.issues}
@@ -356,28 +364,28 @@ def _list_duplicate_mistakes(parts: tuple[SplitPart, ...], plan: IssueId, audien
     filed = find_filed_lines(plan, audience)
     for part in parts:
         if repeated := [filed[start] for start in part.lines if start in filed]:
-            yield SplitMistake(part.entry, ProposalFlaw.DUPLICATE.value, repeated[0])
+            yield SplitMistake(part.entry, DraftFlaw.DUPLICATE.value, repeated[0])
 
 
 def _list_wrong_values(
-    problem: ProposalProblem, parsed: comment.Read, destinations: Collection[RepoId], audience: Audience
+    problem: DraftProblem, parsed: comment.Read, destinations: Collection[RepoId], audience: Audience
 ) -> Iterator[tuple[str, str]]:
-    """Yield each value in the proposal that causes ``problem``, as a pair of the mistake's name and the value."""
+    """Yield each value in the draft that causes ``problem``, as a pair of the mistake's name and the value."""
     keys = {*parsed.unticked, *parsed.unreadable, *(issue.key for issue in parsed.issues)}
     affected_issues = (candidate for candidate in parsed.issues if candidate.key == problem.key)
     for issue in affected_issues:
-        if problem.flaw is ProposalFlaw.REPOSITORY:
+        if problem.flaw is DraftFlaw.REPOSITORY:
             names = split_repository_field(issue.repository)
             wrong = (name for name in names if resolve_repository_name(name, audience) not in destinations)
             yield from ((problem.flaw.value, name) for name in wrong)
-        elif problem.flaw is ProposalFlaw.UNKNOWN_ITEM:
+        elif problem.flaw is DraftFlaw.UNKNOWN_ITEM:
             needs = inherit_needs({issue.key: issue.needs}, parsed.unticked_needs)[issue.key]
             unknown = (need for need in needs if not (need in keys or resolve_item_name(need, audience)))
             yield from (("needs", need) for need in unknown)
 
 
 def _list_ticked_issues(parsed: comment.Read) -> Iterator[ProposedIssue]:
-    """Yield the ticked issues of a parsed proposal. Each inherits the blockers of the unticked ones that it needs."""
+    """Yield the ticked issues of a parsed draft. Each inherits the blockers of the unticked ones that it needs."""
     absent = parsed.unticked_needs | dict.fromkeys(parsed.unreadable, ())
     inherited = inherit_needs({issue.key: issue.needs for issue in parsed.issues}, absent)
     for issue in parsed.issues:

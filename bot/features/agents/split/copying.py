@@ -7,10 +7,10 @@ mention, a command, a link, a task or a heading in it.
 from collections.abc import Sequence
 
 from bot.basics.vocabulary import IssueId, Language
-from bot.crews.proposal import Passage
-from bot.features.agents.proposals.passages.tables import FILED_PASSAGES, STORED_FILES
-from bot.features.agents.proposals.passages.whole_plan import WholePlan, get_plan_version, read_plan_version
-from bot.features.agents.proposals.texts import TEXTS
+from bot.crews.split_draft import Passage
+from bot.features.agents.split_drafts.passages.tables import FILED_PASSAGES, STORED_FILES
+from bot.features.agents.split_drafts.passages.whole_plan import WholePlan, get_plan_version, read_plan_version
+from bot.features.agents.split_drafts.texts import TEXTS
 from bot.record.text import TextLookup
 from bot.state.model import State
 from bot.state.visibility import may_show_code

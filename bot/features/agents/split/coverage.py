@@ -5,18 +5,18 @@ from collections.abc import Iterable, Iterator, Sequence
 
 from bot.basics.vocabulary import IssueId
 from bot.crews.brief import Brief
-from bot.crews.proposal import LeftOut, Passage, ProposedIssue
-from bot.features.agents.proposals.passages.filed import find_filed_passages
-from bot.features.agents.proposals.passages.ranges import PlanBlocks, collect_line_numbers, join_ranges
-from bot.features.agents.proposals.passages.whole_plan import read_whole_plan
-from bot.features.agents.proposals.wording import normalize_to_words
+from bot.crews.split_draft import LeftOut, Passage, ProposedIssue
 from bot.features.agents.split.open_lines import find_filed_lines, list_lines_without_work, map_open_lines_to_starts
+from bot.features.agents.split_drafts.passages.filed import find_filed_passages
+from bot.features.agents.split_drafts.passages.ranges import PlanBlocks, collect_line_numbers, join_ranges
+from bot.features.agents.split_drafts.passages.whole_plan import read_whole_plan
+from bot.features.agents.split_drafts.wording import normalize_to_words
 from bot.orchestrator.say.audience import Audience
 from bot.work.listing import build_plan_entry_listing
 
 
 class PlanCoverage:
-    """Compares the issues of a proposal with the whole text of its plan, whoever proposed them."""
+    """Compares the issues of a draft with the whole text of its plan, whoever proposed them."""
 
     def __init__(self, brief: Brief, audience: Audience) -> None:
         plan = brief.target
@@ -85,7 +85,7 @@ class PlanCoverage:
     def list_uncovered(self, issues: Iterable[ProposedIssue]) -> Iterator[tuple[Passage, str]]:
         """Yield each passage that neither ``issues`` nor earlier work has, with its first words.
 
-        The open lines of the brief are not among them, since a proposal lists each of those by itself.
+        The open lines of the brief are not among them, since a draft lists each of those by itself.
         """
         covered = collect_line_numbers(passage for issue in issues for passage in issue.passages)
         covered.update(self._filed_issue_by_line, self._settled_lines, self._find_open_lines(self._start_by_id))

@@ -5,8 +5,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from enum import StrEnum
 
 from bot.basics.vocabulary import IssueId, Relation, RepoId
-from bot.crews.proposal import MAX_PROPOSED_DEPENDENCIES, ProposedDependency
-from bot.features.agents.proposals.names import resolve_item_name
+from bot.crews.split_draft import MAX_PROPOSED_DEPENDENCIES, ProposedDependency
+from bot.features.agents.split_drafts.names import resolve_item_name
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
 from bot.record.text import Span

@@ -5,8 +5,8 @@ from contextlib import suppress
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import InstallationId, IssueId, RepoId
-from bot.features.agents.proposals.code.tools import CodeTools
-from bot.features.agents.proposals.names import list_destination_repos
+from bot.features.agents.split_drafts.code.tools import CodeTools
+from bot.features.agents.split_drafts.names import list_destination_repos
 from bot.features.plans.drafts.stamps import list_linked_work
 from bot.github import reader
 from bot.github.port import Call

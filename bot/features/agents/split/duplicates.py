@@ -4,9 +4,9 @@ import heapq
 from collections.abc import Iterator, Sequence
 
 from bot.basics.vocabulary import IssueId
-from bot.features.agents.proposals.flaws import ProposalFlaw, ProposalProblem
-from bot.features.agents.proposals.verified import CheckedIssue
-from bot.features.agents.proposals.wording import do_titles_differ_in_meaning
+from bot.features.agents.split_drafts.flaws import DraftFlaw, DraftProblem
+from bot.features.agents.split_drafts.verified import CheckedIssue
+from bot.features.agents.split_drafts.wording import do_titles_differ_in_meaning
 from bot.orchestrator.say.audience import Audience
 from bot.text.tfidf import TfidfIndex, count_terms
 from bot.work.endings import is_dropped
@@ -18,7 +18,7 @@ MAX_COMPARED_ITEMS = 10_000
 """The maximum number of items, newest first, whose titles are compared with the proposed ones."""
 
 
-def find_duplicates(issues: Sequence[CheckedIssue], plan: IssueId, audience: Audience) -> Iterator[ProposalProblem]:
+def find_duplicates(issues: Sequence[CheckedIssue], plan: IssueId, audience: Audience) -> Iterator[DraftProblem]:
     """Yield a problem for each of ``issues`` whose title repeats other work.
 
     Each is compared with the plan's work, and with the items and the earlier proposed issues of its own
@@ -60,5 +60,5 @@ def find_duplicates(issues: Sequence[CheckedIssue], plan: IssueId, audience: Aud
                 may_recur = is_manual or not (checked.issue.lines or audience.is_open(other))
                 counts = other in work or (other.repo == checked.repo and not checked.further_repos and not may_recur)
             if counts and not do_titles_differ_in_meaning(titles[other], checked.issue.title):
-                yield ProposalProblem(checked.issue.key, ProposalFlaw.DUPLICATE, item)
+                yield DraftProblem(checked.issue.key, DraftFlaw.DUPLICATE, item)
                 break

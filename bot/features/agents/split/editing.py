@@ -1,4 +1,4 @@
-"""Presents the text of a split's proposal as named fields, and writes changed fields back into it. Pure.
+"""Presents the text of a split's draft as named fields, and writes changed fields back into it. Pure.
 
 A field's name is a key and what it holds, such as ``N2.title``. The graph follows, and all else stays as it is.
 """
@@ -7,32 +7,32 @@ from collections import defaultdict
 from collections.abc import Mapping
 
 from bot.basics.vocabulary import Language
-from bot.features.agents.proposals import comment
-from bot.features.agents.proposals.names import abridge_repositories
+from bot.features.agents.split_drafts import comment
+from bot.features.agents.split_drafts.names import abridge_repositories
 from bot.orchestrator.say import mermaid
 from bot.text.markdown.blocks import normalize_newlines
 from bot.work.graph import find_reachable
 
-ProposalFields = Mapping[str, str]
+DraftFields = Mapping[str, str]
 PLAN_TITLE_FIELD = f"{comment.PLAN_KEY}.title"
 YES = "yes"
 NO = "no"
 
 
-def list_editable_issues(proposal: comment.Read) -> list[comment.WrittenIssue]:
+def list_editable_issues(draft: comment.Read) -> list[comment.WrittenIssue]:
     """List the issues that have both a checklist line and a block, ticked or not."""
-    return [*proposal.issues, *(issue for issue in proposal.unticked_issues if issue.title)]
+    return [*draft.issues, *(issue for issue in draft.unticked_issues if issue.title)]
 
 
-def read_fields(text: str) -> ProposalFields:
-    """Return the fields of all issues and dependencies of a proposal, and its title for the plan."""
-    proposal = comment.parse_proposal(text)
+def read_fields(text: str) -> DraftFields:
+    """Return the fields of all issues and dependencies of a draft, and its title for the plan."""
+    draft = comment.parse_split_draft(text)
     fields = {f"{row.key}.ticked": YES if row.ticked else NO for row in comment.parse_dependencies(text)}
     if (plan_title := comment.parse_plan_title(text)) is not None:
         fields[PLAN_TITLE_FIELD] = plan_title
-    for issue in list_editable_issues(proposal):
+    for issue in list_editable_issues(draft):
         fields |= {
-            f"{issue.key}.ticked": NO if issue.key in proposal.unticked else YES,
+            f"{issue.key}.ticked": NO if issue.key in draft.unticked else YES,
             f"{issue.key}.title": issue.title,
             f"{issue.key}.repository": issue.repository,
             f"{issue.key}.script": issue.script,
@@ -44,7 +44,7 @@ def read_fields(text: str) -> ProposalFields:
     return fields
 
 
-def find_changed_fields(shown: ProposalFields, form: Mapping[str, str]) -> ProposalFields:
+def find_changed_fields(shown: DraftFields, form: Mapping[str, str]) -> DraftFields:
     """Return the fields to which ``form`` gives another value than ``shown``.
 
     A form omits empty fields and unticked boxes. An issue of which it has no field at all is unchanged.
@@ -60,7 +60,7 @@ def find_changed_fields(shown: ProposalFields, form: Mapping[str, str]) -> Propo
 
 
 def _normalize_value(field: str, value: str) -> str:
-    """Return a typed value as a proposal can hold it. Only a body has several lines."""
+    """Return a typed value as a draft can hold it. Only a body has several lines."""
     match field:
         case "body":
             return normalize_newlines(value).strip()
@@ -72,8 +72,8 @@ def _normalize_value(field: str, value: str) -> str:
             return " ".join(value.split())
 
 
-def write_fields(text: str, changes: ProposalFields, language: Language) -> str:
-    """Return the proposal ``text`` with the new values of ``changes``."""
+def write_fields(text: str, changes: DraftFields, language: Language) -> str:
+    """Return the draft ``text`` with the new values of ``changes``."""
     old_fields = read_fields(text)
     old_graph = _render_graph(text)
     for name, value in changes.items():
@@ -98,16 +98,16 @@ def write_fields(text: str, changes: ProposalFields, language: Language) -> str:
 
 
 def _render_graph(text: str) -> str:
-    """Render the graph of the issues that the proposal ``text`` would file, or nothing if it cannot show them all."""
-    proposal = comment.parse_proposal(text)
-    unticked_needs = proposal.unticked_needs
+    """Render the graph of the issues that the draft ``text`` would file, or nothing if it cannot show them all."""
+    draft = comment.parse_split_draft(text)
+    unticked_needs = draft.unticked_needs
     labels = {
-        issue.key: f"{issue.key} {abridge_repositories(issue.repository)}: {issue.title}" for issue in proposal.issues
+        issue.key: f"{issue.key} {abridge_repositories(issue.repository)}: {issue.title}" for issue in draft.issues
     }
     arrows = list[tuple[str, str]]()
-    for issue in proposal.issues:
+    for issue in draft.issues:
         needs_by_key = defaultdict(tuple, {**unticked_needs, issue.key: issue.needs})
-        for need in sorted({*find_reachable(issue.key, needs_by_key.__getitem__)} - proposal.unticked):
+        for need in sorted({*find_reachable(issue.key, needs_by_key.__getitem__)} - draft.unticked):
             labels.setdefault(need, need)
             arrows.append((need, issue.key))
     fits = 0 < len(labels) <= mermaid.MAX_NODES and len(arrows) <= mermaid.MAX_EDGES

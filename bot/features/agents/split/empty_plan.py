@@ -6,10 +6,10 @@ A planner works on an issue, so the issue must exist before the planner can tell
 from copy import replace
 
 from bot.basics.vocabulary import IssueId, ItemState
-from bot.crews.proposal import LeftOutKind
-from bot.features.agents.proposals.facts import SPLITS
-from bot.features.agents.proposals.texts import EmptyPlanClosed
-from bot.features.agents.proposals.verified import VerifiedProposal
+from bot.crews.split_draft import LeftOutKind
+from bot.features.agents.split_drafts.facts import SPLITS
+from bot.features.agents.split_drafts.texts import EmptyPlanClosed
+from bot.features.agents.split_drafts.verified import VerifiedDraft
 from bot.features.plans.drafts.inbounds import CrewReported
 from bot.github.port import Call
 from bot.github.writes.new_issue import CLOSE_AS_NOT_PLANNED
@@ -25,7 +25,7 @@ from bot.record.action import Action
 from bot.record.draft import CrewFault, DraftAuthorKind
 from bot.record.inbound import Inbound
 from bot.record.kind import kind
-from bot.record.observed import STAND_IN_USER_ID
+from bot.record.observed import PLACEHOLDER_USER_ID
 from bot.state.feature_tables.approvals import EDITS
 from bot.text.plan.source_mark import parse_source_file_mark
 
@@ -50,7 +50,7 @@ class CloseEmptyPlan(Action):
         )
 
 
-def should_close_plan(report: CrewReported, verified: VerifiedProposal | None, audience: Audience) -> bool:
+def should_close_plan(report: CrewReported, verified: VerifiedDraft | None, audience: Audience) -> bool:
     """Return whether the split found no work in a master issue that has no other use.
 
     A planner must show the files that do the work, since it may just have given up.
@@ -69,7 +69,7 @@ def is_unused_copy(plan: IssueId, audience: Audience) -> bool:
     if issue is None or issue.body is None or issue.state is not ItemState.OPEN:
         return False
     return (
-        issue.author.id in (STAND_IN_USER_ID, state.app and state.app.user)
+        issue.author.id in (PLACEHOLDER_USER_ID, state.app and state.app.user)
         and parse_source_file_mark(audience.words(issue.body) or "") is not None
         and plan not in EDITS.of(state)
         and plan not in SPLITS.of(state)

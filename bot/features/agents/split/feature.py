@@ -1,9 +1,6 @@
 """Declares the tables, rules and workers that splits add to the core, besides those that all drafts have."""
 
 from bot.features.agents.claims.full_texts import FULL_TEXT_READERS
-from bot.features.agents.proposals import facts, texts
-from bot.features.agents.proposals.kept_repositories import list_repositories_of_open_plans
-from bot.features.agents.proposals.passages.tables import FILED_PASSAGES, STORED_FILES
 from bot.features.agents.split import (
     approval,
     empty_plan,
@@ -14,17 +11,20 @@ from bot.features.agents.split import (
     runner,
 )
 from bot.features.agents.split.copying import complete_outline, complete_passages
-from bot.features.agents.split.lost_proposals import rules as lost_proposals
-from bot.features.agents.split.wishes import rules as wish_rules
-from bot.features.agents.split.wishes.watcher import WishWatcher
+from bot.features.agents.split.lost_drafts import rules as lost_drafts
+from bot.features.agents.split.plan_feedback import rules as wish_rules
+from bot.features.agents.split.plan_feedback.watcher import PlanFeedbackWatcher
+from bot.features.agents.split_drafts import facts, texts
+from bot.features.agents.split_drafts.kept_repositories import list_repositories_of_open_plans
+from bot.features.agents.split_drafts.passages.tables import FILED_PASSAGES, STORED_FILES
 from bot.features.plans.drafts.purposes import PURPOSES, ApprovalEffect, PurposeDefinition
 from bot.orchestrator.feature import Extension, Feature
 from bot.orchestrator.inputs.admission import REPOSITORY_KEEPERS
 from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.approvals import PLAN_APPROVERS
 from bot.state.feature_tables.batches import BATCH_ISSUES, PLANS_BEING_FILED
+from bot.state.feature_tables.plan_feedback import WISHES
 from bot.state.feature_tables.plans import FILED_LINES
-from bot.state.feature_tables.wishes import WISHES
 
 _PURPOSE = PurposeDefinition(
     DraftPurpose.SPLIT,
@@ -53,9 +53,9 @@ FEATURE = Feature(
         empty_plan.decide_closing,
         line_tracking.decide_lines_moved,
         recognition.link_found_part,
-        lost_proposals.decide_lost_proposal,
-        wish_rules.decide_submitted_wish,
-        wish_rules.decide_advanced_wish,
+        lost_drafts.decide_lost_draft,
+        wish_rules.decide_submitted_plan_feedback,
+        wish_rules.decide_advanced_plan_feedback,
     ),
     decision_inputs=(
         approval.NEEDS,
@@ -63,9 +63,9 @@ FEATURE = Feature(
         line_tracking.NEEDS,
         recognition.NEEDS,
         wish_rules.NEEDS,
-        lost_proposals.NEEDS,
+        lost_drafts.NEEDS,
     ),
-    workers=(runner.SplitRunner, rules.SplitWatcher, recognition.PartFinder, WishWatcher),
+    workers=(runner.SplitRunner, rules.SplitWatcher, recognition.PartFinder, PlanFeedbackWatcher),
     final_rules=(rules.list_split_actions,),
     extensions=(
         Extension(PURPOSES, _PURPOSE),

@@ -2,9 +2,9 @@
 
 from bot.basics.vocabulary import ItemKind, ItemState
 from bot.commands.arguments import ArgumentSlot
-from bot.features.agents.proposals.texts import SplitNotBegun
+from bot.features.agents.split_drafts.texts import SplitNotBegun
 from bot.features.plans.drafts.commands import Docs, Split
-from bot.features.plans.drafts.handlers import handle_docs, locate_remark
+from bot.features.plans.drafts.handlers import handle_docs, locate_feedback
 from bot.features.plans.drafts.needs import list_other_target_repos
 from bot.orchestrator.inputs.command_answer import (
     CommandAnswer,
@@ -27,16 +27,16 @@ def _handle_split(command: Split, speaker: Speaker, situation: Situation) -> Com
     snapshot = situation.known.items[item]
     if (snapshot.kind, snapshot.state) != (ItemKind.ISSUE, ItemState.OPEN):
         return CommandAnswer(SplitNotBegun())
-    wish = locate_remark(command.wish, speaker)
+    feedback = locate_feedback(command.wish, speaker)
     return handle_docs(
         Docs(DraftPurpose.SPLIT, command.issue, agent=command.agent),
         speaker,
         situation,
-        wish=wish,
-        repositories=tuple(locate_remark(value, speaker) for value in command.repositories),
+        feedback=feedback,
+        repositories=tuple(locate_feedback(value, speaker) for value in command.repositories),
         is_plan=command.is_plan,
         script=command.script,
-        copy=locate_remark(command.copy, speaker),
+        copy=locate_feedback(command.copy, speaker),
         looks_first=command.looks_first,
         every=command.every,
     )

@@ -1,14 +1,14 @@
-"""Renders the end of a split's proposal: what the model leaves out, and all else that gets no issue. Pure."""
+"""Renders the end of a split's draft: what the model leaves out, and all else that gets no issue. Pure."""
 
 import re
 from collections.abc import Iterator, Sequence
 
 from bot.basics.vocabulary import Language
 from bot.crews.brief import Brief
-from bot.crews.proposal import MAX_QUOTE_LENGTH, LeftOut, LeftOutKind, Passage
-from bot.features.agents.proposals.flaws import ProposalFlaw, ProposalProblem
-from bot.features.agents.proposals.texts import TEXTS, render_split_problem
-from bot.features.plans.drafts.proposal_check import find_text_flaw
+from bot.crews.split_draft import MAX_QUOTE_LENGTH, LeftOut, LeftOutKind, Passage
+from bot.features.agents.split_drafts.flaws import DraftFlaw, DraftProblem
+from bot.features.agents.split_drafts.texts import TEXTS, render_split_problem
+from bot.features.plans.drafts.comment_check import find_text_flaw
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import take_rows_that_fit
 from bot.text.escape import quote_as_code
@@ -24,7 +24,7 @@ _KIND_SEQUENCE = (LeftOutKind.QUESTION, LeftOutKind.DONE, LeftOutKind.POSTPONED,
 
 def render_left_out_sections(
     entries: Sequence[LeftOut],
-    problems: Sequence[ProposalProblem],
+    problems: Sequence[DraftProblem],
     brief: Brief,
     audience: Audience,
     uncovered: Sequence[tuple[Passage, str]],
@@ -37,7 +37,7 @@ def render_left_out_sections(
     lines: dict[str, str] = {line.id: line.words for line in brief.theory}
     rows: dict[LeftOutKind, list[str]] = {kind: [] for kind in _KIND_SEQUENCE}
     for issue_problem in problems:
-        if issue_problem.flaw is not ProposalFlaw.UNCOVERED:
+        if issue_problem.flaw is not DraftFlaw.UNCOVERED:
             reason = render_split_problem(issue_problem.key, issue_problem.flaw.value, issue_problem.item, audience)
             rows[LeftOutKind.OTHER].append(f"- {texts.dropped(why=reason)}")
     for entry in entries:

@@ -14,32 +14,32 @@ from bot.api.attributed_text import TextTrustChecker
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import FactId, Instant, IssueId, ItemState, Permission, RepoId, TextId
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, PlanLineKind, TheoryFact, WorkFact
-from bot.crews.proposal import (
+from bot.crews.serialization import MalformedJson, parse_dataclass
+from bot.crews.split.due_steps import DraftNote, dump_prompt_json
+from bot.crews.split_draft import (
     CODE_LOOKUPS,
     MAX_PROPOSED_ISSUES,
     FileQuestion,
     LookupKind,
     LookupQuestion,
-    Proposal,
+    SplitDraft,
 )
-from bot.crews.serialization import MalformedJson, parse_dataclass
-from bot.crews.split.due_steps import Remark, dump_prompt_json
-from bot.features.agents.proposals.code.lookup_records import FileLookupRecords
-from bot.features.agents.proposals.code.tools import CodeTools
-from bot.features.agents.proposals.earlier_work.reader import MAX_NAMED_CHARS, NamedItemReader
-from bot.features.agents.proposals.flaws import ProposalProblem
-from bot.features.agents.proposals.names import resolve_item_name, resolve_repository_name
-from bot.features.agents.proposals.passages.whole_plan import get_plan_version, read_whole_plan
-from bot.features.agents.proposals.repositories import list_given_repositories
-from bot.features.agents.proposals.texts import TEXTS
-from bot.features.agents.proposals.verified import VerifiedProposal
 from bot.features.agents.split import paths, verify
 from bot.features.agents.split.dependency_check import advise_on_dependencies
 from bot.features.agents.split.destinations import Destinations
 from bot.features.agents.split.discussion import MAX_DISCUSSION_CHARS, PlanComments, fetch_discussion
 from bot.features.agents.split.open_lines import list_lines_without_work
 from bot.features.agents.split.planner_advice import PLANNER_ADVICE
-from bot.features.agents.split.surroundings import PlanSurroundings, group_users, list_destinations
+from bot.features.agents.split.surroundings import PlanSurroundings, group_dependents, list_destinations
+from bot.features.agents.split_drafts.code.lookup_records import FileLookupRecords
+from bot.features.agents.split_drafts.code.tools import CodeTools
+from bot.features.agents.split_drafts.earlier_work.reader import MAX_NAMED_CHARS, NamedItemReader
+from bot.features.agents.split_drafts.flaws import DraftProblem
+from bot.features.agents.split_drafts.names import resolve_item_name, resolve_repository_name
+from bot.features.agents.split_drafts.passages.whole_plan import get_plan_version, read_whole_plan
+from bot.features.agents.split_drafts.repositories import list_given_repositories
+from bot.features.agents.split_drafts.texts import TEXTS
+from bot.features.agents.split_drafts.verified import VerifiedDraft
 from bot.features.plans.drafts.stamps import list_linked_work
 from bot.features.plans.drafts.writers import briefing
 from bot.github import reader
@@ -71,7 +71,7 @@ MAX_SHOWN_BODY_CHARS = 3_000
 
 
 class SplitLookups(TextTrustChecker):
-    """Builds the brief, answers the crew's tools and verifies its proposal, for one split of a plan."""
+    """Builds the brief, answers the crew's tools and verifies its draft, for one split of a plan."""
 
     def __init__(
         self, plan: IssueId, context: WorkerContext, around: GatherDependencies, *, for_agent: bool = False
@@ -83,7 +83,7 @@ class SplitLookups(TextTrustChecker):
         self._roles: dict[tuple[Actor, RepoId], Permission] = {}
         self._search_index: TfidfIndex[IssueId] | None = None
         self._lookup_count = 0
-        self._remarks_already_made: set[Remark] = set()
+        self._notes_already_made: set[DraftNote] = set()
         self._knows_all_files_read = True
         self.code_tools = CodeTools(plan, context, self._build_audience)
         self._destinations = Destinations(plan, context, self.code_tools, self._build_audience)
@@ -182,10 +182,10 @@ class SplitLookups(TextTrustChecker):
         answering = self._dispatch_question(brief, question)
         return dump_prompt_json(await self._context.scheduler.start(answering, persistent=True))
 
-    async def verify_model_proposal(self, proposal: Proposal, brief: Brief) -> VerifiedProposal:
-        """Verify a model's proposal. That runs in a thread, since the proposal is compared with thousands of titles."""
+    async def verify_model_draft(self, split_draft: SplitDraft, brief: Brief) -> VerifiedDraft:
+        """Verify a model's draft. That runs in a thread, since the draft is compared with thousands of titles."""
         await self._destinations.fetch_details()
-        marked_proposal = await self.mend_paths(proposal)
+        marked_draft = await self.fix_paths(split_draft)
         discussion = await self._fetch_comments(MAX_DISCUSSION_CHARS)
         await self._fetch_named_items(brief)  # After a restart, this tells which diffs the crew has seen.
         texts = (brief.text, *(comment.text for comment in discussion.comments))
@@ -194,11 +194,11 @@ class SplitLookups(TextTrustChecker):
             repos_without_issues=frozenset(self._destinations.without_issues),
             quotes_private_code=self.code_tools.make_leak_check(brief, is_record_complete=self._knows_all_files_read),
         )
-        check = partial(verify.verify_proposal, lookup_results=lookup_results)
-        return await self._context.run_in_thread(partial(check, marked_proposal, brief, self._build_audience()))
+        check = partial(verify.verify_draft, lookup_results=lookup_results)
+        return await self._context.run_in_thread(partial(check, marked_draft, brief, self._build_audience()))
 
     def describe_missing_bases(self) -> list[Markdown]:
-        """Return the proposal's paragraph on each repository whose configured base GitHub lacks."""
+        """Return the draft's paragraph on each repository whose configured base GitHub lacks."""
         audience = self._build_audience()
         return [
             TEXTS[audience.language].saw_no_base(name=name, branch=branch)
@@ -207,7 +207,7 @@ class SplitLookups(TextTrustChecker):
         ]
 
     def describe_unseen_sources(self, brief: Brief) -> list[Markdown]:
-        """Return the proposal's paragraphs on the code and comments that the planner could not see."""
+        """Return the draft's paragraphs on the code and comments that the planner could not see."""
         audience = self._build_audience()
         texts = TEXTS[audience.language]
         if not (brief.reads_code and self._reads_code):
@@ -245,22 +245,22 @@ class SplitLookups(TextTrustChecker):
             uses=self._name_uses(),
         )
 
-    async def mend_paths(self, proposal: Proposal, covered_repos: Container[RepoId] | None = None) -> Proposal:
-        """Return ``proposal`` with its paths as they are verified and shown. ``covered_repos`` limits the lookups."""
+    async def fix_paths(self, split_draft: SplitDraft, covered_repos: Container[RepoId] | None = None) -> SplitDraft:
+        """Return ``split_draft`` with its paths as verified and shown. ``covered_repos`` limits the lookups."""
         repos = self.state.repositories if covered_repos is None else covered_repos
-        return (await self._check_paths(proposal, repos)).proposal
+        return (await self._check_paths(split_draft, repos)).proposal
 
-    async def _check_paths(self, proposal: Proposal, repos: Container[RepoId]) -> paths.CheckedPaths:
-        """Fetch the file lists of the repositories in which ``proposal`` names paths, and check the paths
+    async def _check_paths(self, split_draft: SplitDraft, repos: Container[RepoId]) -> paths.CheckedPaths:
+        """Fetch the file lists of the repositories in which ``split_draft`` names paths, and check the paths
         against them.
         """
         trees = {}
-        for name in sorted(paths.list_repositories_with_paths(proposal)):
+        for name in sorted(paths.list_repositories_with_paths(split_draft)):
             repo = resolve_repository_name(name, self._build_audience()) if name else self._plan.repo
             if repo is not None and repo in repos and (tree := await self.list_files(repo)):
                 trees[name] = tree
         mark = str(TEXTS[self._build_audience().language].new_path())
-        return await self._context.run_in_thread(partial(paths.check_paths, proposal, trees, mark))
+        return await self._context.run_in_thread(partial(paths.check_paths, split_draft, trees, mark))
 
     async def list_files(self, repo: RepoId) -> FileTree | None:
         """Return the files of ``repo``, or None if the plan's readers may not see them or GitHub fails."""
@@ -282,8 +282,8 @@ class SplitLookups(TextTrustChecker):
         }
         try:
             if question.lookup is LookupKind.CHECK:
-                proposal = parse_dataclass(Proposal, question.argument)
-                return {"problems": await self.list_proposal_problems(proposal, brief)}
+                split_draft = parse_dataclass(SplitDraft, question.argument)
+                return {"problems": await self.list_draft_problems(split_draft, brief)}
             if question.lookup is LookupKind.COMMENTS:
                 return await self._fetch_comments(int(question.argument))
             if question.lookup is LookupKind.NAMED_ITEMS:
@@ -300,22 +300,22 @@ class SplitLookups(TextTrustChecker):
             self._context.warn(f"split: {question.lookup} failed with {type(error).__name__}")
             return {"error": "This lookup failed. Go on without it."}
 
-    async def list_proposal_problems(
-        self, proposal: Proposal, brief: Brief, covered_repos: Container[RepoId] | None = None
+    async def list_draft_problems(
+        self, split_draft: SplitDraft, brief: Brief, covered_repos: Container[RepoId] | None = None
     ) -> list[object]:
-        """Return advice for the planner on each problem of its proposal's issues, dependencies and paths.
+        """Return advice for the planner on each problem of its draft's issues, dependencies and paths.
 
         With ``covered_repos``, the advice tells nothing of other repositories.
         """
         covered_repos = self.state.repositories if covered_repos is None else covered_repos
-        verified = await self.verify_model_proposal(proposal, brief)
+        verified = await self.verify_model_draft(split_draft, brief)
         problems: list[object] = [self._advise_on_problem(problem, covered_repos) for problem in verified.problems]
         problems += advise_on_dependencies(verified.dependencies, self._plan, self._build_audience())
         if self._reads_code:  # The remarks reveal which files exist.
-            remarks = (await self._check_paths(proposal, covered_repos)).remarks
-            problems += (remark for remark in remarks if remark not in self._remarks_already_made)
-            # Each remark is made only once: ecos mends what remains, and the critic gets its turn.
-            self._remarks_already_made.update(remarks)
+            notes = (await self._check_paths(split_draft, covered_repos)).remarks
+            problems += (note for note in notes if note not in self._notes_already_made)
+            # Each remark is made only once: ecos fixes what remains, and the critic gets its turn.
+            self._notes_already_made.update(notes)
         return problems[: 4 * MAX_PROPOSED_ISSUES]
 
     async def _search_items(self, words: str) -> object:
@@ -384,7 +384,7 @@ class SplitLookups(TextTrustChecker):
     async def _describe_destinations(self, _: str) -> dict[str, object]:
         """Answer the repositories tool with the repositories in which issues can be filed, and the known skills."""
         rows = [*(await self._destinations.describe()).values()]
-        users = group_users(self._name_uses().values())
+        users = group_dependents(self._name_uses().values())
         return {**list_destinations(rows), **users, "skills": verify.list_roster_skills(self._build_audience())}
 
     def _name_uses(self) -> dict[tuple[RepoId, RepoId], tuple[str, str]]:
@@ -429,7 +429,7 @@ class SplitLookups(TextTrustChecker):
             ).read_items(min(max_chars, MAX_NAMED_CHARS))
         return self._named_items or {}
 
-    def _advise_on_problem(self, problem: ProposalProblem, covered_repos: Container[RepoId]) -> dict[str, str]:
+    def _advise_on_problem(self, problem: DraftProblem, covered_repos: Container[RepoId]) -> dict[str, str]:
         audience = self._build_audience()
         destinations = [repo for repo in self._destinations.rank() if repo in covered_repos]
         names = ", ".join(map(audience.render_repo_name, destinations[:MAX_LISTED_NAMES]))

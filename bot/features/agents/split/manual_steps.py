@@ -1,4 +1,4 @@
-"""Completes a model's proposal, so that each step for a person is an issue with its place in the order. Pure.
+"""Completes a model's draft, so that each step for a person is an issue with its place in the order. Pure.
 
 The planner may propose such a step itself. But it may also leave the step out, or take a line that the plan
 marks as manual for an agent's work.
@@ -10,31 +10,31 @@ from itertools import count
 
 from bot.basics.vocabulary import FactId
 from bot.crews.brief import Brief
-from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, LeftOutKind, Proposal, ProposedIssue
-from bot.features.agents.proposals.texts import TEXTS
-from bot.features.agents.proposals.wording import normalize_to_words
+from bot.crews.split_draft import MAX_PROPOSED_ISSUES, LeftOut, LeftOutKind, ProposedIssue, SplitDraft
 from bot.features.agents.split.left_out import render_as_code
 from bot.features.agents.split.open_lines import map_open_lines_to_starts
 from bot.features.agents.split.verify import MAX_NEEDS_PER_ISSUE
 from bot.features.agents.split.without_model.line_sequence import LineGroup
 from bot.features.agents.split.without_model.plan_lines import PlanLines
 from bot.features.agents.split.without_model.titles import render_title
+from bot.features.agents.split_drafts.texts import TEXTS
+from bot.features.agents.split_drafts.wording import normalize_to_words
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.text.plan.details import SourceExcerpt
 from bot.work.graph import find_reachable
 
 
-def add_manual_steps(proposal: Proposal, brief: Brief, audience: Audience) -> Proposal:
-    """Return the unverified ``proposal`` with an issue for each manual step, and with what waits for what."""
-    return _StepAdder(proposal, brief, audience).complete_proposal()
+def add_manual_steps(split_draft: SplitDraft, brief: Brief, audience: Audience) -> SplitDraft:
+    """Return the unverified ``split_draft`` with an issue for each manual step, and with what waits for what."""
+    return _StepAdder(split_draft, brief, audience).complete_draft()
 
 
 class _StepAdder:
-    """Adds the manual steps to one proposal."""
+    """Adds the manual steps to one draft."""
 
-    def __init__(self, proposal: Proposal, brief: Brief, audience: Audience) -> None:
-        self._proposal = proposal
+    def __init__(self, split_draft: SplitDraft, brief: Brief, audience: Audience) -> None:
+        self._proposal = split_draft
         self._brief = brief
         self._audience = audience
         entries = PLAN_ENTRIES.of(audience.state).get(brief.target)
@@ -42,10 +42,10 @@ class _StepAdder:
         self._start_by_line = map_open_lines_to_starts(brief, audience)
         self._plan_lines = PlanLines(brief.target, self._source, audience)
         self._marked_lines = self._list_marked_lines()
-        self._issues = [*map(self._keep_plans_mark, proposal.issues[:MAX_PROPOSED_ISSUES])]
+        self._issues = [*map(self._keep_plans_mark, split_draft.issues[:MAX_PROPOSED_ISSUES])]
 
-    def complete_proposal(self) -> Proposal:
-        """Return the proposal with all its manual steps as issues, and without them among what is left out."""
+    def complete_draft(self) -> SplitDraft:
+        """Return the draft with all its manual steps as issues, and without them among what is left out."""
         entries = self._list_left_out_steps()
         used_keys = {issue.key for issue in self._proposal.issues}
         free_keys = (key for number in count(1) if (key := f"N{number}") not in used_keys)
@@ -65,7 +65,7 @@ class _StepAdder:
         return replace(self._proposal, issues=issues, left_out=left_out)
 
     def _list_marked_lines(self) -> list[FactId]:
-        """List the open lines that are marked as manual: by the proposal that a wish revises, or else by the plan."""
+        """List the open lines that are marked as manual: by the draft that feedback revises, or else by the plan."""
         earlier = self._brief.wish.earlier if self._brief.wish else None
         earlier_issues = earlier.issues if earlier else ()
         earlier_marks = {line: issue.is_manual for issue in earlier_issues for line in issue.lines}
@@ -98,7 +98,7 @@ class _StepAdder:
         lines_read = {line.id for line in self._brief.theory[: self._proposal.lines_read]}
         for line in self._marked_lines:
             entry = entries.get(line)
-            # To a planner a manual step may be "no work". After a wish, that choice may be the person's own.
+            # To a planner a manual step may be "no work". After feedback, that choice may be the person's own.
             is_overlooked = entry is None or (entry.verdict is LeftOutKind.OTHER and self._brief.wish is None)
             is_held_back = self._plan_lines.is_held_back(self._start_by_line[line])
             if is_overlooked and line in lines_read and not is_held_back:

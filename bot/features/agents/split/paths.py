@@ -1,4 +1,4 @@
-"""Compares the paths in a model's proposal with the files of the repositories. Pure.
+"""Compares the paths in a model's draft with the files of the repositories. Pure.
 
 A wrong path drops no issue. The planner is told, and ecos marks what stays missing as new.
 """
@@ -8,8 +8,8 @@ from collections.abc import Iterator, Mapping
 from copy import replace
 
 from bot.basics.record import Record
-from bot.crews.proposal import LeftOut, LeftOutKind, Proposal, ProposedIssue
-from bot.crews.split.due_steps import Remark
+from bot.crews.split.due_steps import DraftNote
+from bot.crews.split_draft import LeftOut, LeftOutKind, ProposedIssue, SplitDraft
 from bot.github.files.tree import FileTree
 from bot.text.lazy_pattern import compile_lazily
 
@@ -34,47 +34,47 @@ _HOST_NAME = compile_lazily(r"[\w.-]+\.(?:com|org|net|io|dev)/")
 
 
 class CheckedPaths(Record):
-    """The result of checking the paths in a proposal against the repositories' files."""
+    """The result of checking the paths in a draft against the repositories' files."""
 
-    proposal: Proposal
-    """The proposal with only existing files as evidence, and with each missing path marked as new."""
-    remarks: tuple[Remark, ...]
+    proposal: SplitDraft
+    """The draft with only existing files as evidence, and with each missing path marked as new."""
+    remarks: tuple[DraftNote, ...]
     """The remarks on wrong paths, for the planner."""
 
 
-def list_repositories_with_paths(proposal: Proposal) -> set[str]:
-    """Return the names of the repositories in which ``proposal`` names paths. The empty name means the plan's own."""
+def list_repositories_with_paths(split_draft: SplitDraft) -> set[str]:
+    """Return the repositories in which ``split_draft`` names paths. The empty name means the plan's own."""
     names = set()
-    for issue in proposal.issues:
+    for issue in split_draft.issues:
         for match in _CODE_OR_PATH.finditer(issue.body):
             if file := _parse_path(match):
                 names.add(file["repository"] or issue.repository)
-    for entry in proposal.left_out:
+    for entry in split_draft.left_out:
         names.update(_split_repository_and_path(name)[0] for name in entry.files[:MAX_EVIDENCE_FILES])
     return names
 
 
-def check_paths(proposal: Proposal, trees: Mapping[str, FileTree], mark: str) -> CheckedPaths:
-    """Check the paths in ``proposal`` against ``trees``, and put ``mark`` after those that do not exist.
+def check_paths(split_draft: SplitDraft, trees: Mapping[str, FileTree], mark: str) -> CheckedPaths:
+    """Check the paths in ``split_draft`` against ``trees``, and put ``mark`` after those that do not exist.
 
     ``trees`` is keyed by the names from :func:`list_repositories_with_paths`. It has the repositories whose
     files ecos may and can list.
     """
-    checker = _PathChecker(trees, mark, set(_find_paths_marked_new(proposal)), [])
-    issues = tuple(map(checker.mark_missing_paths, proposal.issues))
-    left_out = tuple(map(checker.keep_existing_files, proposal.left_out))
-    checked = replace(proposal, issues=issues, left_out=left_out)
+    checker = _PathChecker(trees, mark, set(_find_paths_marked_new(split_draft)), [])
+    issues = tuple(map(checker.mark_missing_paths, split_draft.issues))
+    left_out = tuple(map(checker.keep_existing_files, split_draft.left_out))
+    checked = replace(split_draft, issues=issues, left_out=left_out)
     return CheckedPaths(checked, tuple(checker.remarks))
 
 
 class _PathChecker(Record):
-    """Corrects the paths in the parts of one proposal, and collects remarks for the planner."""
+    """Corrects the paths in the parts of one draft, and collects remarks for the planner."""
 
     trees: Mapping[str, FileTree]
     mark: str
     announced: set[str]
-    """The paths that some issue of the proposal marks as new."""
-    remarks: list[Remark]
+    """The paths that some issue of the draft marks as new."""
+    remarks: list[DraftNote]
 
     def mark_missing_paths(self, issue: ProposedIssue) -> ProposedIssue:
         """Return ``issue`` with a "new" mark after the first mention of each missing path, and after no
@@ -94,14 +94,14 @@ class _PathChecker(Record):
             if _path_exists(path, tree, is_exact=bool(match["mark"])):
                 if match["mark"]:
                     advice = f"{path} is marked as new, but exists. Ask only for what it lacks."
-                    self.remarks.append(Remark(issue.key, advice))
+                    self.remarks.append(DraftNote(issue.key, advice))
                 return unmarked
             if path in marked_paths:
                 return match[0]
             marked_paths.add(path)
             if path not in self.announced:
                 advice = f"{path} does not exist. Correct the path, or write (new) after it."
-                self.remarks.append(Remark(issue.key, advice))
+                self.remarks.append(DraftNote(issue.key, advice))
             return f"{unmarked} {self.mark}"
 
         return replace(issue, body=_CODE_OR_PATH.sub(correct_mark, issue.body))
@@ -123,7 +123,7 @@ class _PathChecker(Record):
                 "Done needs the files that show it, each as repository:path, and all must exist. "
                 "Name files that you saw, or decide otherwise."
             )
-            self.remarks.append(Remark(entry.line, advice))
+            self.remarks.append(DraftNote(entry.line, advice))
         return replace(entry, files=tuple(dict.fromkeys(name.lstrip(":") for name in files)))
 
     def _has_file(self, repository: str, path: str) -> bool:
@@ -161,8 +161,8 @@ def _path_exists(path: str, tree: FileTree, *, is_exact: bool) -> bool:
     return any(needle in f"/{file}/" for file in tree.sizes)
 
 
-def _find_paths_marked_new(proposal: Proposal) -> Iterator[str]:
-    for issue in proposal.issues:
+def _find_paths_marked_new(split_draft: SplitDraft) -> Iterator[str]:
+    for issue in split_draft.issues:
         for match in _CODE_OR_PATH.finditer(issue.body):
             if match["mark"] and (file := _parse_path(match)):
                 yield file["path"]

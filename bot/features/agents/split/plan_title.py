@@ -1,4 +1,4 @@
-"""Gives a plan that was typed as a sentence the title of its approved proposal.
+"""Gives a plan that was typed as a sentence the title of its approved draft.
 
 The master issue exists before a planner reads it, so it begins with a part of the sentence as its title.
 """
@@ -7,10 +7,10 @@ from copy import replace
 from dataclasses import dataclass
 
 from bot.basics.vocabulary import IssueId, TextId
-from bot.features.agents.proposals.comment import parse_plan_title
-from bot.features.agents.proposals.repositories import list_given_repositories
-from bot.features.agents.proposals.wording import normalize_to_words
 from bot.features.agents.split.empty_plan import is_unused_copy
+from bot.features.agents.split_drafts.comment import parse_plan_title
+from bot.features.agents.split_drafts.repositories import list_given_repositories
+from bot.features.agents.split_drafts.wording import normalize_to_words
 from bot.github.port import Call
 from bot.github.writes.classify import CallSuccess, postpone_or_give_up
 from bot.github.writes.issue_body import fetch_issue_title
@@ -69,9 +69,9 @@ def has_provisional_title(plan: IssueId, audience: Audience) -> bool:
     return not is_own_title and title in normalize_to_words(first_line)
 
 
-def find_replaced_title(proposal: str, plan: IssueId, audience: Audience) -> TextId | None:
-    """Return the title of ``plan`` if an approval of the text ``proposal`` replaces it."""
-    is_replaced = parse_plan_title(proposal) and has_provisional_title(plan, audience)
+def find_replaced_title(draft: str, plan: IssueId, audience: Audience) -> TextId | None:
+    """Return the title of ``plan`` if an approval of the text ``draft`` replaces it."""
+    is_replaced = parse_plan_title(draft) and has_provisional_title(plan, audience)
     return audience.state.items[plan].title if is_replaced else None
 
 

@@ -14,6 +14,6 @@ def choose_planning_profile(default_profile: str, agent: str) -> str:
 def has_planner(ports: Ports | WorkerContext, agent: str = "") -> bool:
     """Return whether an agent or a model plans a split. If neither does, ecos goes by the plan's outline.
 
-    ``agent`` is the value of ``--agent``. For a revision, it is ``Draft.agent`` of the open proposal.
+    ``agent`` is the value of ``--agent``. For a revision, it is ``Draft.agent`` of the open draft.
     """
     return bool(choose_planning_profile(ports.planning_profile, agent)) or ports.may_have_model

@@ -6,8 +6,8 @@ Only issues of ecos's own account count. None of them is approved for agents, si
 from collections.abc import Iterator
 
 from bot.basics.vocabulary import Instant, IssueId, Permission, Relation, TextId, UserId
-from bot.features.agents.proposals.facts import SPLIT_ISSUES, SPLITS, PartRecognised
 from bot.features.agents.split.origin import SplitOrigin, digest_plan_entries, find_origin_plan, parse_split_origin
+from bot.features.agents.split_drafts.facts import SPLIT_ISSUES, SPLITS, PartRecognised
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation

@@ -6,8 +6,11 @@ A receipt leads to no decision, so a worker asks for one whenever a split has ad
 from collections.abc import Iterator
 
 from bot.basics.vocabulary import DraftId, IssueId, Permission, Relation
-from bot.features.agents.orders.facts import end_order_of_split
-from bot.features.agents.proposals.facts import (
+from bot.features.agents.recurring_changes.facts import end_recurring_change_of_split
+from bot.features.agents.split.dependencies.links import sync_dependency_links
+from bot.features.agents.split.plan_title import RenamePlan
+from bot.features.agents.split.writes import ClosePart, FilePart
+from bot.features.agents.split_drafts.facts import (
     SPLIT_ISSUES,
     SPLITS,
     PartLinked,
@@ -18,10 +21,7 @@ from bot.features.agents.proposals.facts import (
     hide_local_login,
     list_awaited_parts,
 )
-from bot.features.agents.proposals.texts import SplitReported, SplitUndoing
-from bot.features.agents.split.dependencies.links import sync_dependency_links
-from bot.features.agents.split.plan_title import RenamePlan
-from bot.features.agents.split.writes import ClosePart, FilePart
+from bot.features.agents.split_drafts.texts import SplitReported, SplitUndoing
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.command_answer import CommandAnswer, Speaker
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -183,7 +183,7 @@ def _undo_split(act: UndoableAct, speaker: Speaker, situation: Situation) -> Com
     split = SPLITS.of(situation.known)[act.item]
     filed = tuple(part.item for part in split.parts if part.item)
     undone = SplitUndone(act.item, hide_local_login(speaker.provenance))
-    endings = tuple(end_order_of_split(act.item, split, undone.provenance, situation.known))
+    endings = tuple(end_recurring_change_of_split(act.item, split, undone.provenance, situation.known))
     message = SplitUndoing(split.draft, act.item, filed, not split.parts, ends_order=bool(endings))
     return CommandAnswer(message, (undone, *endings))
 

@@ -4,21 +4,21 @@ from collections.abc import Collection
 
 from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, RepoId
-from bot.features.agents.proposals.texts import SplitMistake
+from bot.features.agents.split_drafts.texts import SplitMistake
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.joint_runs import TogetherChosen, get_stored_together_choice
+from bot.state.feature_tables.shared_runs import TogetherChosen, get_stored_together_choice
 from bot.state.model import State
-from bot.work.joint import find_other_joint_plan, runs_together_by_default
 from bot.work.runnable import list_issues_to_run
+from bot.work.shared_runs import find_other_plan_with_shared_run, runs_together_by_default
 from bot.work.status import build_work_for_readers
 
 
 class RunOptions(Record):
-    """What the choice of a joint run depends on. It is gathered, since a decision sees only a part of the state."""
+    """What the choice of a shared run depends on. It is gathered, since a decision sees only a part of the state."""
 
     is_together_by_default: bool = False
     other_plan: IssueId | None = None
-    """Another plan whose joint run has some of the issues."""
+    """Another plan whose shared run has some of the issues."""
     repos: tuple[RepoId, ...] = ()
     """The repositories of the open issues that the plan has already."""
 
@@ -27,7 +27,7 @@ def read_run_options(plan: IssueId, state: State) -> RunOptions:
     work = build_work_for_readers(state, None)
     return RunOptions(
         is_together_by_default=runs_together_by_default(plan, work),
-        other_plan=find_other_joint_plan(plan, work),
+        other_plan=find_other_plan_with_shared_run(plan, work),
         repos=tuple(sorted({issue.repo for issue in list_issues_to_run(plan, work)})),
     )
 

@@ -1,4 +1,4 @@
-"""Runs the crew or the agent of a split, from the request to the proposal."""
+"""Runs the crew or the agent of a split, from the request to the draft."""
 
 from collections.abc import Callable
 from copy import replace
@@ -9,28 +9,28 @@ from bot.crews import serialization
 from bot.crews.brief import Brief
 from bot.crews.port import Finished, Step
 from bot.crews.split.due_steps import SplitRole
-from bot.features.agents.batches.changes import LOOK_STEP, serialize_changes
+from bot.features.agents.batches.changes import PREVIEW_STEP, serialize_changes
 from bot.features.agents.batches.drafting import is_for_existing_copies, survey_for_draft
-from bot.features.agents.proposals.facts import SPLITS
-from bot.features.agents.proposals.repositories import list_chosen_repositories
-from bot.features.agents.proposals.verified import VerifiedProposal
 from bot.features.agents.split import writer
-from bot.features.agents.split.batch_proposal import render_batch_proposal
+from bot.features.agents.split.batch_draft import render_batch_draft
 from bot.features.agents.split.by_agent.planning import AgentPlanning
 from bot.features.agents.split.choice.rule import RepositoryChoice
-from bot.features.agents.split.choice.thread import add_choice_remarks, choose_for_draft
+from bot.features.agents.split.choice.thread import add_choice_notes, choose_for_draft
 from bot.features.agents.split.dependencies.section import add_dependency_section, describe_refused_dependencies
 from bot.features.agents.split.empty_plan import should_close_plan
+from bot.features.agents.split.feedback_text import read_plan_feedback
 from bot.features.agents.split.lookups import SplitLookups
 from bot.features.agents.split.manual_steps import add_manual_steps
 from bot.features.agents.split.outdated.section import add_outdated_section
-from bot.features.agents.split.outside_users import propose_user_issues
+from bot.features.agents.split.outside_dependents import propose_dependent_issues
+from bot.features.agents.split.plan_feedback.planning import add_issues_at_work, build_answer_step, check_answer
 from bot.features.agents.split.planner_choice import choose_planning_profile
-from bot.features.agents.split.wish import read_wish
-from bot.features.agents.split.wishes.planning import add_issues_at_work, build_answer_step, check_answer
 from bot.features.agents.split.without_model.shares import FilesByRepo
 from bot.features.agents.split.without_model.unit_splitter import UnitSplitter
-from bot.features.agents.split.writer import RenderedProposal
+from bot.features.agents.split.writer import RenderedDraft
+from bot.features.agents.split_drafts.facts import SPLITS
+from bot.features.agents.split_drafts.repositories import list_chosen_repositories
+from bot.features.agents.split_drafts.verified import VerifiedDraft
 from bot.features.plans.drafts.inbounds import BRIEF_STEP, LOOKUPS_STEP, VERIFIER_STEP, CrewReported, make_step_cause
 from bot.features.plans.drafts.stamps import stamp_items
 from bot.features.plans.drafts.table import Draft
@@ -43,7 +43,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.part_titles import log_part_matches
 from bot.record.draft import CrewFault, DraftAuthorKind, DraftPurpose, ModelUsage
 from bot.record.payload import Received
-from bot.state.feature_tables.wishes import WishStage, find_wish_of_draft
+from bot.state.feature_tables.plan_feedback import PlanFeedbackStage, find_plan_feedback_of_draft
 
 
 class SplitRunner(DraftRunner):
@@ -104,7 +104,7 @@ class SplitRunner(DraftRunner):
             log_step=log_step,
         )
         is_from_terminal = bool(draft.agent) and draft.by.by == OPERATOR and not brief.issues_at_work
-        return await planning.make_proposal(draft, is_from_terminal=is_from_terminal)
+        return await planning.make_draft(draft, is_from_terminal=is_from_terminal)
 
     async def _fetch_files(self, brief: Brief, lookups: SplitLookups) -> FilesByRepo:
         """Fetch the paths of the repositories in which the plan creates files, for a split without a model."""
@@ -131,7 +131,9 @@ class SplitRunner(DraftRunner):
             await self._write_batch(draft_id, choice)
             return
         only_names_repositories = draft.repositories and not (brief.wish or draft.agent)
-        if only_names_repositories and (issues := propose_user_issues(item, choice.repos, self._build_audience(item))):
+        if only_names_repositories and (
+            issues := propose_dependent_issues(item, choice.repos, self._build_audience(item))
+        ):
             await self._write_without_planning(draft_id, choice, partial(writer.render_user_issues, brief, issues))
             return
         lookups.code_tools.chosen_repos = choice.repos
@@ -143,20 +145,20 @@ class SplitRunner(DraftRunner):
             finished = await self._run_crew(draft_id, partial(lookups.answer_question, brief))
         if finished.proposal is not None:
             proposal = add_manual_steps(finished.proposal, brief, self._build_audience(item))
-            verified = await lookups.verify_model_proposal(proposal, brief)
-        if brief.issues_at_work and not await self._log_wish_answer(draft_id, finished, verified):
+            verified = await lookups.verify_model_draft(proposal, brief)
+        if brief.issues_at_work and not await self._log_plan_feedback_answer(draft_id, finished, verified):
             return
         files = {} if verified and verified.issues else await self._fetch_files(brief, lookups)
         self._require_draft_and_brief(draft_id)
         caveats = lookups.describe_unseen_sources(brief)
         caveats += describe_refused_dependencies(verified, item, self._build_audience(item))
         audience = self._build_audience(item)
-        render = partial(writer.render_proposal, files=files, missing_bases=lookups.describe_missing_bases())
+        render = partial(writer.render_draft, files=files, missing_bases=lookups.describe_missing_bases())
         split = await context.run_in_thread(partial(render, brief, finished, verified, audience, caveats))
         # This raises if something was erased or hidden meanwhile.
         draft, _ = self._require_draft_and_brief(draft_id)
-        split = add_choice_remarks(split, choice, self._build_audience(item))
-        # Only a model can meet a wish. One for a plan at work is not about the rest of that plan.
+        split = add_choice_notes(split, choice, self._build_audience(item))
+        # Only a model can meet feedback. One for a plan at work is not about the rest of that plan.
         if brief.wish is None or (verified is not None and not brief.issues_at_work):
             split = add_dependency_section(split, verified, draft, self._build_audience(item))
             split = add_outdated_section(split, item, self._build_audience(item))
@@ -171,38 +173,40 @@ class SplitRunner(DraftRunner):
             task = f"{brief.title}\n\n{brief.text}"
             survey = await survey_for_draft(draft, task, choice.repos or [draft.item.repo], self._context)
             draft, brief = self._require_draft_and_brief(draft_id)
-            if LOOK_STEP not in dict(draft.steps):
+            if PREVIEW_STEP not in dict(draft.steps):
                 changes = serialize_changes(survey.look, draft.script)
-                await self._log_own_step(draft_id, draft.item, LOOK_STEP, changes, stands=())
+                await self._log_own_step(draft_id, draft.item, PREVIEW_STEP, changes, stands=())
             choice = replace(choice, repos=())  # The survey names them.
-        await self._write_without_planning(draft_id, choice, partial(render_batch_proposal, brief, draft, survey))
+        await self._write_without_planning(draft_id, choice, partial(render_batch_draft, brief, draft, survey))
 
     async def _write_without_planning(
-        self, draft_id: DraftId, choice: RepositoryChoice, render: Callable[[Audience], RenderedProposal]
+        self, draft_id: DraftId, choice: RepositoryChoice, render: Callable[[Audience], RenderedDraft]
     ) -> None:
         draft, brief = self._require_draft_and_brief(draft_id)
         item = draft.item
         split = await self._context.run_in_thread(partial(render, self._build_audience(item)))
         draft, _ = self._require_draft_and_brief(draft_id)
-        split = add_choice_remarks(split, choice, self._build_audience(item))
+        split = add_choice_notes(split, choice, self._build_audience(item))
         await self._log_verifier_step(draft_id, draft, None, {*split.cites})
         finished = Finished((), DraftAuthorKind.TEMPLATE)
         await self._report_split(draft_id, item, split, brief=brief, finished=finished, verified=None)
 
-    async def _log_wish_answer(self, draft_id: DraftId, finished: Finished, verified: VerifiedProposal | None) -> bool:
-        """Log what the planner does about a wish, and return whether a proposal follows. Raises NoDraft."""
+    async def _log_plan_feedback_answer(
+        self, draft_id: DraftId, finished: Finished, verified: VerifiedDraft | None
+    ) -> bool:
+        """Log what the planner does about feedback, and return whether a proposal follows. Raises NoDraft."""
         context = self._context
         draft, brief = self._require_draft_and_brief(draft_id)
         plan = draft.item
         lookups = self._lookups[draft_id]
-        wish = find_wish_of_draft(plan, draft_id, context.state)
-        if wish is None or finished.proposal is None or verified is None:
+        feedback = find_plan_feedback_of_draft(plan, draft_id, context.state)
+        if feedback is None or finished.proposal is None or verified is None:
             raise NoDraft(finished.fault or CrewFault.UNANSWERED, finished.trouble, agent=finished.agent)
-        if wish.stage is not WishStage.PLANNING:  # The answer was logged before a restart.
+        if feedback.stage is not PlanFeedbackStage.PLANNING:  # The answer was logged before a restart.
             return True
         answer = check_answer(finished.proposal, verified, brief, lookups, self._build_audience(plan))
         texts = (self._make_stored_text(answer.reply, plan),) if answer.reply else ()
-        step = await build_answer_step(draft, wish, answer, texts[0].id if texts else None, lookups)
+        step = await build_answer_step(draft, feedback, answer, texts[0].id if texts else None, lookups)
         cause = make_step_cause(draft_id, "wish")
         await context.propose(Received(step), cause, texts)
         await context.wait_for_decision(cause)
@@ -216,15 +220,15 @@ class SplitRunner(DraftRunner):
             await context.catch_up_on_uses()  # The planner and the approval are told who uses whom.
         await log_part_matches(item, context)  # The plan may have been edited a moment ago.
         plan_stamp = stamp_items((item,), item, context.state)
-        wish = find_wish_of_draft(item, draft_id, context.state)
+        feedback = find_plan_feedback_of_draft(item, draft_id, context.state)
         if (brief := await lookups.build_brief(DraftPurpose.SPLIT)) is None:
-            raise NoDraft(CrewFault.NO_PLAN if wish else CrewFault.EMPTY)
+            raise NoDraft(CrewFault.NO_PLAN if feedback else CrewFault.EMPTY)
         choice = await self._choose(draft_id, draft, brief)
         names = tuple(str(context.state.repositories[repo].snapshot.name) for repo in choice.repos)
         brief = replace(brief, chosen_repositories=names)
-        brief = replace(brief, wish=read_wish(draft, brief, self._build_audience(item)))
-        if wish:
-            brief = await add_issues_at_work(brief, wish, lookups, self._build_audience(item))
+        brief = replace(brief, wish=read_plan_feedback(draft, brief, self._build_audience(item)))
+        if feedback:
+            brief = await add_issues_at_work(brief, feedback, lookups, self._build_audience(item))
         shown = {*(work.item for work in brief.work), *(issue.id for issue in brief.issues_at_work)}
         shown.update(IssueId(repo, 0) for repo in choice.repos)
         stands = (*plan_stamp, *stamp_items(shown, item, context.state))
@@ -237,9 +241,9 @@ class SplitRunner(DraftRunner):
         return await choose_for_draft(draft_id, draft, brief, self._context)
 
     async def _log_verifier_step(
-        self, draft_id: DraftId, draft: Draft, verified: VerifiedProposal | None, used_items: set[IssueId]
+        self, draft_id: DraftId, draft: Draft, verified: VerifiedDraft | None, used_items: set[IssueId]
     ) -> None:
-        """Log the proposal's flaws, and the items that the crew read or named, so that erasures reach them."""
+        """Log the draft's flaws, and the items that the crew read or named, so that erasures reach them."""
         item = draft.item
         further_items = used_items - {cited.item for cited in draft.stands}
         flaws = (f"{problem.key} {problem.flaw}" for problem in (verified.problems if verified else ()))
@@ -256,13 +260,13 @@ class SplitRunner(DraftRunner):
         self,
         draft_id: DraftId,
         item: IssueId,
-        split: RenderedProposal,
+        split: RenderedDraft,
         *,
         brief: Brief,
         finished: Finished,
-        verified: VerifiedProposal | None,
+        verified: VerifiedDraft | None,
     ) -> None:
-        """Log the finished text of the proposal, or why there is none."""
+        """Log the finished text of the draft, or why there is none."""
         texts = () if split.text is None else (self._make_stored_text(split.text, item),)
         needs_model = brief.wish is not None and verified is None
         report = CrewReported(

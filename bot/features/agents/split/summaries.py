@@ -1,16 +1,16 @@
-"""Shortens the bodies of proposed issues, so that a proposal loses no issue for its summary. Pure."""
+"""Shortens the bodies of proposed issues, so that a draft loses no issue for its summary. Pure."""
 
 import re
 from collections.abc import Container, Iterator, Sequence
 from copy import replace
 
 from bot.crews.brief import Brief
-from bot.crews.proposal import ProposedIssue
-from bot.features.agents.proposals.comment import WrittenIssue
-from bot.features.agents.proposals.names import resolve_repository_name
-from bot.features.agents.proposals.text_check import TextChecker
-from bot.features.agents.proposals.wording import read_rendered_markdown
-from bot.features.plans.drafts.proposal_check import find_text_flaw
+from bot.crews.split_draft import ProposedIssue
+from bot.features.agents.split_drafts.comment import WrittenIssue
+from bot.features.agents.split_drafts.names import resolve_repository_name
+from bot.features.agents.split_drafts.text_check import TextChecker
+from bot.features.agents.split_drafts.wording import read_rendered_markdown
+from bot.features.plans.drafts.comment_check import find_text_flaw
 from bot.orchestrator.say.audience import Audience
 
 _BODY_LIMITS = (1_600, 1_200, 900, 700, 500, 300, 150, 0)

@@ -28,7 +28,9 @@ class PlanSurroundings(Record):
         destinations = [row for repo, row in self.destinations.items() if repo in covered_repos]
         return {
             **list_destinations(destinations),
-            **group_users(names for repos, names in self.uses.items() if all(repo in covered_repos for repo in repos)),
+            **group_dependents(
+                names for repos, names in self.uses.items() if all(repo in covered_repos for repo in repos)
+            ),
             "skills": self.skills,
             "existing_items": [row for item, row in self.items.items() if item.repo in covered_repos],
             "named_items": [row for item, row in self.named_items.items() if item.repo in covered_repos],
@@ -41,9 +43,9 @@ def list_destinations(rows: Sequence[tuple[str, str]]) -> dict[str, object]:
     return {"repositories": listed, **({"not_listed": len(rows) - len(listed)} if len(rows) > len(listed) else {})}
 
 
-def group_users(uses: Iterable[tuple[str, str]]) -> dict[str, object]:
-    users_by_library = defaultdict[str, list[str]](list)
-    for library, user in uses:
-        users_by_library[library].append(user)
-    rows = {library: ", ".join(users) for library, users in users_by_library.items()}
+def group_dependents(uses: Iterable[tuple[str, str]]) -> dict[str, object]:
+    dependents_by_library = defaultdict[str, list[str]](list)
+    for library, dependent in uses:
+        dependents_by_library[library].append(dependent)
+    rows = {library: ", ".join(dependents) for library, dependents in dependents_by_library.items()}
     return {"libraries_and_the_repositories_that_use_them": rows} if rows else {}

@@ -1,4 +1,4 @@
-"""Verifies a proposal against the plan and the state. Pure.
+"""Verifies a draft against the plan and the state. Pure.
 
 An issue with a flaw is dropped, and those that needed it inherit its blockers. A repository or item that the
 plan's readers may not see has the same flaw as one that does not exist.
@@ -12,7 +12,7 @@ from copy import replace
 from bot.basics.record import Record
 from bot.basics.vocabulary import RepoId
 from bot.crews.brief import Brief
-from bot.crews.proposal import (
+from bot.crews.split_draft import (
     MAX_PROPOSED_BODY_LENGTH,
     MAX_PROPOSED_DEPENDENCIES,
     MAX_PROPOSED_ISSUES,
@@ -20,27 +20,27 @@ from bot.crews.proposal import (
     MAX_QUOTE_LENGTH,
     LeftOut,
     LeftOutKind,
-    Proposal,
     ProposedIssue,
+    SplitDraft,
 )
-from bot.features.agents.proposals.comment import PLAN_KEY
-from bot.features.agents.proposals.entry_dependencies import select_awaited_repos
-from bot.features.agents.proposals.flaws import ProposalFlaw, ProposalProblem
-from bot.features.agents.proposals.inheritance import inherit_needs, list_absent_needs
-from bot.features.agents.proposals.names import (
+from bot.features.agents.split.duplicates import find_duplicates
+from bot.features.agents.split_drafts.comment import PLAN_KEY
+from bot.features.agents.split_drafts.entry_dependencies import select_awaited_repos
+from bot.features.agents.split_drafts.flaws import DraftFlaw, DraftProblem
+from bot.features.agents.split_drafts.inheritance import inherit_needs, list_absent_needs
+from bot.features.agents.split_drafts.names import (
     list_destination_repos,
     resolve_item_name,
     resolve_repository_field,
     resolve_repository_name,
     split_repository_field,
 )
-from bot.features.agents.proposals.passages.ranges import is_in_plan, join_ranges
-from bot.features.agents.proposals.passages.whole_plan import read_whole_plan
-from bot.features.agents.proposals.repositories import list_chosen_repositories
-from bot.features.agents.proposals.text_check import TextChecker, join_quotable_texts
-from bot.features.agents.proposals.verified import CheckedIssue, VerifiedProposal
-from bot.features.agents.proposals.wording import normalize_to_words
-from bot.features.agents.split.duplicates import find_duplicates
+from bot.features.agents.split_drafts.passages.ranges import is_in_plan, join_ranges
+from bot.features.agents.split_drafts.passages.whole_plan import read_whole_plan
+from bot.features.agents.split_drafts.repositories import list_chosen_repositories
+from bot.features.agents.split_drafts.text_check import TextChecker, join_quotable_texts
+from bot.features.agents.split_drafts.verified import CheckedIssue, VerifiedDraft
+from bot.features.agents.split_drafts.wording import normalize_to_words
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import MAX_CHOSEN_REPOSITORIES
 from bot.state.feature_tables.agents import get_configured_profiles
@@ -70,29 +70,29 @@ class LookupResults(Record):
     """Returns whether a text has code that the readers of a repository may not see."""
 
 
-def verify_proposal(
-    proposal: Proposal,
+def verify_draft(
+    split_draft: SplitDraft,
     brief: Brief,
     audience: Audience,
     *,
     by_model: bool = True,
     lookup_results: LookupResults | None = None,
-) -> VerifiedProposal:
-    """Verify ``proposal``, drop its flawed issues, and return the others in dependency order with the problems found.
+) -> VerifiedDraft:
+    """Verify ``split_draft``, drop its flawed issues, and return the others in dependency order with the problems.
 
     If ``by_model`` is false, issues need no quote and no acceptance criteria, and may have links and repeat
     existing work. A manual step never needs a quote or criteria.
     """
-    verifier = _ProposalVerifier(proposal, brief, audience, by_model, lookup_results or LookupResults())
+    verifier = _DraftVerifier(split_draft, brief, audience, by_model, lookup_results or LookupResults())
     valid_issues = dict[str, CheckedIssue]()
-    problems = list[ProposalProblem]()
-    key_counts = Counter(issue.key for issue in proposal.issues)
-    for position, issue in enumerate(proposal.issues):
+    problems = list[DraftProblem]()
+    key_counts = Counter(issue.key for issue in split_draft.issues)
+    for position, issue in enumerate(split_draft.issues):
         key = issue.key if _ISSUE_KEY.fullmatch(issue.key) else ""
         if position >= MAX_PROPOSED_ISSUES:
-            problems.append(ProposalProblem(key, ProposalFlaw.TOO_MANY))
+            problems.append(DraftProblem(key, DraftFlaw.TOO_MANY))
         elif not key or key_counts[key] > 1:
-            problems.append(ProposalProblem(key, ProposalFlaw.MALFORMED))
+            problems.append(DraftProblem(key, DraftFlaw.MALFORMED))
         elif issue_problems := [*verifier.find_problems(issue)]:
             problems += issue_problems
         else:
@@ -109,30 +109,30 @@ def verify_proposal(
         for key in valid_issues
         if any(key in _collect_transitive_needs(need, needed_keys) for need in needed_keys[key])
     ]
-    problems += (ProposalProblem(key, ProposalFlaw.CYCLE) for key in cyclic_keys)
+    problems += (DraftProblem(key, DraftFlaw.CYCLE) for key in cyclic_keys)
     acyclic_issues = {key: checked for key, checked in valid_issues.items() if key not in cyclic_keys}
-    issues = _sort_by_dependencies(verifier.inherit_blockers_of_dropped(proposal.issues, acyclic_issues, problems))
+    issues = _sort_by_dependencies(verifier.inherit_blockers_of_dropped(split_draft.issues, acyclic_issues, problems))
     covered = {line for checked in issues for line in checked.issue.lines}
-    left_out = verifier.list_left_out(proposal.left_out, covered)
-    attempted_lines = {line for issue in proposal.issues for line in issue.lines}
-    if proposal.lines_read:  # The model need not explain the lines that it did not get to read.
-        attempted_lines |= {fact.id for fact in brief.theory[proposal.lines_read :]}
+    left_out = verifier.list_left_out(split_draft.left_out, covered)
+    attempted_lines = {line for issue in split_draft.issues for line in issue.lines}
+    if split_draft.lines_read:  # The model need not explain the lines that it did not get to read.
+        attempted_lines |= {fact.id for fact in brief.theory[split_draft.lines_read :]}
     unexplained = (entry.line for entry in left_out if by_model and not (entry.why or entry.line in attempted_lines))
-    problems += (ProposalProblem(line, ProposalFlaw.UNCOVERED) for line in unexplained)
+    problems += (DraftProblem(line, DraftFlaw.UNCOVERED) for line in unexplained)
     dependencies = tuple(
         replace(dependency, why=verifier.sanitize_reason(dependency.why))
-        for dependency in proposal.dependencies[:MAX_PROPOSED_DEPENDENCIES]
+        for dependency in split_draft.dependencies[:MAX_PROPOSED_DEPENDENCIES]
     )
-    title = " ".join(proposal.title.split())
+    title = " ".join(split_draft.title.split())
     title_flaws = [*verifier.find_title_flaws(title)]
     if not by_model:  # A model's plan keeps its title, which is not worth another call.
-        problems += (ProposalProblem(PLAN_KEY, flaw) for flaw in title_flaws)
-    return VerifiedProposal(
+        problems += (DraftProblem(PLAN_KEY, flaw) for flaw in title_flaws)
+    return VerifiedDraft(
         issues=issues,
         left_out=left_out,
         problems=tuple(dict.fromkeys(problems)),
         dependencies=dependencies,
-        proposed_count=len(proposal.issues),
+        proposed_count=len(split_draft.issues),
         title="" if title_flaws else title,
     )
 
@@ -143,11 +143,11 @@ def list_roster_skills(audience: Audience) -> list[str]:
     return sorted({skill for profile in profiles for skill, _ in profile.skills})
 
 
-class _ProposalVerifier:
-    """Checks the issues of one proposal against the plan, the state, and what their readers may see."""
+class _DraftVerifier:
+    """Checks the issues of one draft against the plan, the state, and what their readers may see."""
 
     def __init__(
-        self, proposal: Proposal, brief: Brief, audience: Audience, by_model: bool, lookup_results: LookupResults
+        self, split_draft: SplitDraft, brief: Brief, audience: Audience, by_model: bool, lookup_results: LookupResults
     ) -> None:
         self._text_checker = TextChecker(brief, audience, lookup_results.quotes_private_code, by_model=by_model)
         self._brief = brief
@@ -155,7 +155,7 @@ class _ProposalVerifier:
         self._by_model = by_model
         self._state = audience.state
         self._repos_by_key = {
-            issue.key: resolve_repository_field(issue.repository, audience) for issue in proposal.issues
+            issue.key: resolve_repository_field(issue.repository, audience) for issue in split_draft.issues
         }
         chosen = list_chosen_repositories(brief, audience)
         self._destinations = {
@@ -164,18 +164,18 @@ class _ProposalVerifier:
         self._plan_lines = read_whole_plan(brief.target, audience).lines
         self._quotable_words = normalize_to_words(join_quotable_texts(brief))
 
-    def find_problems(self, issue: ProposedIssue) -> Iterator[ProposalProblem]:
+    def find_problems(self, issue: ProposedIssue) -> Iterator[DraftProblem]:
         """Yield the problems of one proposed issue: the flaws of its fields and texts, and the needs that it
         cannot have.
         """
         for flaw in self._find_issue_flaws(issue):
-            yield ProposalProblem(issue.key, flaw)
+            yield DraftProblem(issue.key, flaw)
         repos = resolve_repository_field(issue.repository, self._audience)
         for name in issue.needs[:MAX_NEEDS_PER_ISSUE]:
             if problem := self._check_need(issue.key, name, repos):
                 yield problem
 
-    def _check_need(self, key: str, name: str, repos: Sequence[RepoId]) -> ProposalProblem | None:
+    def _check_need(self, key: str, name: str, repos: Sequence[RepoId]) -> DraftProblem | None:
         """Return the problem that keeps the issue ``key`` in ``repos`` from waiting for ``name``, or None if
         there is none.
         """
@@ -186,16 +186,16 @@ class _ProposalVerifier:
                 for repo in self._destinations.intersection(outside)
                 for needed in select_awaited_repos(repo, repos, self._repos_by_key[name])
             )
-            return ProposalProblem(key, ProposalFlaw.UNKNOWN_ITEM) if is_hidden else None
+            return DraftProblem(key, DraftFlaw.UNKNOWN_ITEM) if is_hidden else None
         item = resolve_item_name(name, self._audience)
         if item is None or not all(may_readers_know(self._state, item.repo, repo) for repo in repos):
-            return ProposalProblem(key, ProposalFlaw.UNKNOWN_ITEM)
+            return DraftProblem(key, DraftFlaw.UNKNOWN_ITEM)
         if self._brief.target in {item, *find_reachable(item, self._audience.work.list_awaited_items)}:
-            return ProposalProblem(key, ProposalFlaw.CYCLE, item)
+            return DraftProblem(key, DraftFlaw.CYCLE, item)
         return None
 
     def inherit_blockers_of_dropped(
-        self, proposed: Sequence[ProposedIssue], kept: Mapping[str, CheckedIssue], problems: Sequence[ProposalProblem]
+        self, proposed: Sequence[ProposedIssue], kept: Mapping[str, CheckedIssue], problems: Sequence[DraftProblem]
     ) -> dict[str, CheckedIssue]:
         """Return the ``kept`` issues, now also waiting for what the dropped ones needed and for open items
         that those repeat.
@@ -204,7 +204,7 @@ class _ProposalVerifier:
         dropped = {issue.key: issue for issue in proposed if issue.key not in kept}
         absent = {key: issue.needs[:MAX_NEEDS_PER_ISSUE] for key, issue in dropped.items()}
         for problem in problems:
-            if problem.flaw is ProposalFlaw.DUPLICATE and problem.item and audience.is_open(problem.item):
+            if problem.flaw is DraftFlaw.DUPLICATE and problem.item and audience.is_open(problem.item):
                 absent[problem.key] += (str(audience.render_short_name(problem.item)),)
         inherited = inherit_needs({key: heir.issue.needs for key, heir in kept.items()}, absent)
         heirs: dict[str, CheckedIssue] = {}
@@ -269,39 +269,39 @@ class _ProposalVerifier:
         without_tags = line.replace("<", " ")  # A reason is shown as code, so it may speak of a tag.
         return "" if any(self._text_checker.find_flaws(without_tags, self._audience)) else line
 
-    def find_title_flaws(self, title: str) -> Iterator[ProposalFlaw]:
+    def find_title_flaws(self, title: str) -> Iterator[DraftFlaw]:
         """Yield the flaws of a title for the plan itself."""
         if len(title) > MAX_PROPOSED_TITLE_LENGTH:
-            yield ProposalFlaw.TOO_LONG
+            yield DraftFlaw.TOO_LONG
         elif title:
             yield from self._text_checker.find_flaws(title, self._audience)
 
-    def _find_issue_flaws(self, issue: ProposedIssue) -> Iterator[ProposalFlaw]:
+    def _find_issue_flaws(self, issue: ProposedIssue) -> Iterator[DraftFlaw]:
         """Yield the flaws of an issue's size, title, skills, quote, criteria, repository and texts."""
         sizes = map(len, (issue.title, issue.body, issue.skills, issue.needs))
         limits = (MAX_PROPOSED_TITLE_LENGTH, MAX_PROPOSED_BODY_LENGTH, MAX_SKILLS_PER_ISSUE, MAX_NEEDS_PER_ISSUE)
         if any(size > limit for size, limit in zip(sizes, limits, strict=True)):
-            yield ProposalFlaw.TOO_LONG
+            yield DraftFlaw.TOO_LONG
             return
         if not (issue.title.strip() and all(_SKILL.fullmatch(normalize_skill_name(skill)) for skill in issue.skills)):
-            yield ProposalFlaw.MALFORMED
+            yield DraftFlaw.MALFORMED
         if not all(is_in_plan(passage, self._plan_lines) for passage in issue.passages):
-            yield ProposalFlaw.PASSAGES
+            yield DraftFlaw.PASSAGES
         is_models_task_for_agent = self._by_model and not issue.is_manual
         if is_models_task_for_agent and not self._is_quote_from_plan(issue.quote):
-            yield ProposalFlaw.NO_QUOTE
+            yield DraftFlaw.NO_QUOTE
         if is_models_task_for_agent and not _LIST_ITEM.search(issue.body):
-            yield ProposalFlaw.NO_CRITERIA
+            yield DraftFlaw.NO_CRITERIA
         names = split_repository_field(issue.repository)
         repos = [resolve_repository_name(name, self._audience) for name in names]
         destinations = [repo for repo in dict.fromkeys(repos) if repo is not None and repo in self._destinations]
         if len(destinations) > MAX_CHOSEN_REPOSITORIES:
-            yield ProposalFlaw.TOO_MANY
+            yield DraftFlaw.TOO_MANY
             return
         # A batch goes on without a repository that was archived after the choice.
         unusable = (repo for repo in repos if repo not in self._destinations)
         if not destinations or not all(repo and find_reason_to_leave_out(repo, self._state) for repo in unusable):
-            yield ProposalFlaw.REPOSITORY
+            yield DraftFlaw.REPOSITORY
         readers = [self._build_readers(repo) for repo in destinations] or [self._audience]
         for text in (issue.title, issue.body, *issue.skills):
             yield from self._text_checker.find_flaws(text, *readers)
@@ -328,7 +328,7 @@ def _collect_transitive_needs(key: str, needed_keys: Mapping[str, Sequence[str]]
 
 
 def _sort_by_dependencies(issues: Mapping[str, CheckedIssue]) -> tuple[CheckedIssue, ...]:
-    """Return ``issues`` with each after those that it needs, and otherwise in the proposal's order."""
+    """Return ``issues`` with each after those that it needs, and otherwise in the draft's order."""
     placed: dict[str, CheckedIssue] = {}
 
     def place_after_needs(key: str) -> None:

@@ -1,4 +1,4 @@
-"""Renders the text of a split proposal: from a crew's answer, or else with one issue for each open unit."""
+"""Renders the text of a split draft: from a crew's answer, or else with one issue for each open unit."""
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from copy import replace
@@ -10,36 +10,36 @@ from bot.crews.brief import Brief
 from bot.crews.item_results import counts_as_work
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import Finished
-from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, Proposal, ProposedIssue
+from bot.crews.split_draft import MAX_PROPOSED_ISSUES, LeftOut, ProposedIssue, SplitDraft
 from bot.features.agents.batches.entry import BatchForm, build_entry, set_overwrites_apart
-from bot.features.agents.batches.remarks import describe_reach
+from bot.features.agents.batches.notes import describe_reach
 from bot.features.agents.batches.survey import describe_tick
-from bot.features.agents.proposals import comment
-from bot.features.agents.proposals.earlier_work.waits import describe_waits
-from bot.features.agents.proposals.flaws import ProposalFlaw, ProposalProblem, list_flaws
-from bot.features.agents.proposals.names import abridge_repositories, resolve_repository_name
-from bot.features.agents.proposals.repositories import list_chosen_repositories, list_plan_repositories
-from bot.features.agents.proposals.texts import TEXTS, render_split_problem
-from bot.features.agents.proposals.verified import CheckedIssue, VerifiedProposal, drop_issue
-from bot.features.agents.proposals.wording import find_external_urls, find_urls
 from bot.features.agents.split.copying import do_passages_add_to
 from bot.features.agents.split.coverage import PlanCoverage
+from bot.features.agents.split.feedback_text import get_unticked_titles
 from bot.features.agents.split.left_out import render_as_code, render_left_out_sections
 from bot.features.agents.split.open_lines import map_open_lines_to_starts
 from bot.features.agents.split.plan_header import find_awaited_plans, has_plan_ended
 from bot.features.agents.split.plan_title import has_provisional_title
 from bot.features.agents.split.summaries import list_shorter_forms, remove_flawed_lines
-from bot.features.agents.split.verify import verify_proposal
-from bot.features.agents.split.wish import get_unticked_titles
+from bot.features.agents.split.verify import verify_draft
 from bot.features.agents.split.without_model.shares import FilesByRepo
 from bot.features.agents.split.without_model.unit_splitter import UnitSplitter
-from bot.features.plans.drafts.proposal_check import find_placement_flaw, find_text_flaw
+from bot.features.agents.split_drafts import comment
+from bot.features.agents.split_drafts.earlier_work.waits import describe_waits
+from bot.features.agents.split_drafts.flaws import DraftFlaw, DraftProblem, list_flaws
+from bot.features.agents.split_drafts.names import abridge_repositories, resolve_repository_name
+from bot.features.agents.split_drafts.repositories import list_chosen_repositories, list_plan_repositories
+from bot.features.agents.split_drafts.texts import TEXTS, render_split_problem
+from bot.features.agents.split_drafts.verified import CheckedIssue, VerifiedDraft, drop_issue
+from bot.features.agents.split_drafts.wording import find_external_urls, find_urls
+from bot.features.plans.drafts.comment_check import find_placement_flaw, find_text_flaw
 from bot.features.plans.drafts.texts import explain_crew_fault
 from bot.features.plans.drafts.writers.draft_writer import NoDraft
 from bot.orchestrator.say import mermaid
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault, DraftAuthorKind
-from bot.record.looks import Sighting
+from bot.record.previews import Sighting
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.visibility import may_show_code
 from bot.text.markdown.blocks import find_line_number
@@ -48,17 +48,17 @@ from bot.text.templates import Markdown
 from bot.work.listing import build_plan_entry_listing
 
 COMMENT_PADDING = "." * 2_000
-"""Filler that stands in for the rest of the comment when ecos checks whether a proposal fits."""
-MAX_PROPOSAL_CHARS = 54_000
-"""The maximum length of a proposal. The rest of a comment is for missing dependencies and people's edits."""
+"""Filler that stands in for the rest of the comment when ecos checks whether a draft fits."""
+MAX_DRAFT_CHARS = 54_000
+"""The maximum length of a draft. The rest of a comment is for missing dependencies and people's edits."""
 
 
 @dataclass(frozen=True, slots=True)
-class RenderedProposal:
-    """The text of a split proposal, with how it was made and what it refers to."""
+class RenderedDraft:
+    """The text of a split draft, with how it was made and what it refers to."""
 
     text: str | None
-    """The Markdown of the proposal, or ``None`` if there is nothing to propose."""
+    """The Markdown of the draft, or ``None`` if there is nothing to propose."""
     engine: DraftAuthorKind
     fault: CrewFault | None
     cites: tuple[IssueId, ...] = ()
@@ -71,42 +71,42 @@ class RenderedProposal:
     """The profile that has failed, if ecos fell back to the plan's outline."""
 
 
-def render_proposal(
+def render_draft(
     brief: Brief,
     finished: Finished,
-    verified: VerifiedProposal | None,
+    verified: VerifiedDraft | None,
     audience: Audience,
     gaps: Sequence[Markdown],
     *,
     files: FilesByRepo,
     missing_bases: Sequence[Markdown] = (),
-) -> RenderedProposal:
-    """Render the proposal of a split from the crew's answer, or else from the plan's open lines.
+) -> RenderedDraft:
+    """Render the draft of a split from the crew's answer, or else from the plan's open lines.
 
-    ``verified`` is the crew's proposal, if it made one. ``gaps`` are paragraphs on what the crew could not
+    ``verified`` is the crew's draft, if it made one. ``gaps`` are paragraphs on what the crew could not
     see or got wrong. ``files`` are those of the repositories in which the plan creates files.
-    ``missing_bases`` are paragraphs on base branches that GitHub lacks, which also a proposal without a model gets.
+    ``missing_bases`` are paragraphs on base branches that GitHub lacks, which also a draft without a model gets.
     """
-    writer = _ProposalRenderer(brief, audience)
+    writer = _DraftRenderer(brief, audience)
     fault = finished.fault
     flaws: tuple[str, ...] = ()
     say = TEXTS[audience.language]
     if verified is not None:
         lines_read = finished.proposal.lines_read if finished.proposal else None
-        remarks = [say.by_model(model=finished.model, agent=finished.agent)]
-        remarks += [say.in_part(count=lines_read)] if lines_read else []
-        remarks += (*missing_bases, *gaps)
-        remarks += [say.revised(), say.how_to_wish()] if brief.wish else [say.how_to_wish()]
-        signature = "\n\n".join(remarks)
+        notes = [say.by_model(model=finished.model, agent=finished.agent)]
+        notes += [say.in_part(count=lines_read)] if lines_read else []
+        notes += (*missing_bases, *gaps)
+        notes += [say.revised(), say.how_to_wish()] if brief.wish else [say.how_to_wish()]
+        signature = "\n\n".join(notes)
         rendered = replace(writer.render(verified, signature, {}), signature=signature)
         if rendered.text is not None or not (verified.problems or verified.issues or lines_read):
             return replace(rendered, engine=DraftAuthorKind.CREW)
         fault = CrewFault.TOO_LONG if lines_read and not verified.problems else CrewFault.UNFIT_ISSUES
         flaws = rendered.flaws
     if brief.wish:  # only a model can meet it
-        return RenderedProposal(None, DraftAuthorKind.TEMPLATE, fault, flaws=flaws)
+        return RenderedDraft(None, DraftAuthorKind.TEMPLATE, fault, flaws=flaws)
     failure_reason = fault and explain_crew_fault(
-        fault, flaws, audience.language, is_practice=audience.state.is_practice, agent=finished.agent
+        fault, flaws, audience.language, is_sandbox=audience.state.is_practice, agent=finished.agent
     )
     if missing_bases and fault is CrewFault.NO_CHECKOUT:
         failure_reason = say.lacks_base()
@@ -118,19 +118,19 @@ def render_proposal(
     return replace(writer.render_from_units(signature, files), fault=fault, flaws=flaws, agent=finished.agent)
 
 
-def render_without_planning(brief: Brief, form: BatchForm, opening: Markdown, audience: Audience) -> RenderedProposal:
-    """Render the proposal of a split with ``--no-plan``, ``--script`` or ``--copy``."""
-    return _ProposalRenderer(brief, audience, form).render_batch(opening)
+def render_without_planning(brief: Brief, form: BatchForm, opening: Markdown, audience: Audience) -> RenderedDraft:
+    """Render the draft of a split with ``--no-plan``, ``--script`` or ``--copy``."""
+    return _DraftRenderer(brief, audience, form).render_batch(opening)
 
 
-def render_user_issues(brief: Brief, issues: tuple[ProposedIssue, ...], audience: Audience) -> RenderedProposal:
-    """Render the proposal that adds ``issues`` for the users of a changed library."""
-    verified = verify_proposal(Proposal(issues, ()), brief, audience, by_model=False)
-    return _ProposalRenderer(brief, audience).render(verified, TEXTS[audience.language].for_users(), {})
+def render_user_issues(brief: Brief, issues: tuple[ProposedIssue, ...], audience: Audience) -> RenderedDraft:
+    """Render the draft that adds ``issues`` for the users of a changed library."""
+    verified = verify_draft(SplitDraft(issues, ()), brief, audience, by_model=False)
+    return _DraftRenderer(brief, audience).render(verified, TEXTS[audience.language].for_users(), {})
 
 
-class _ProposalRenderer:
-    """Renders the Markdown of the split proposal for one plan."""
+class _DraftRenderer:
+    """Renders the Markdown of the split draft for one plan."""
 
     def __init__(self, brief: Brief, audience: Audience, form: BatchForm | None = None) -> None:
         self._brief = brief
@@ -147,8 +147,8 @@ class _ProposalRenderer:
         """The offset of each open line in the plan's description."""
         self._coverage = PlanCoverage(brief, audience)
 
-    def render_from_units(self, signature: Markdown, files: FilesByRepo) -> RenderedProposal:
-        """Render a proposal without a model, with issues that are made from the plan's open units.
+    def render_from_units(self, signature: Markdown, files: FilesByRepo) -> RenderedDraft:
+        """Render a draft without a model, with issues that are made from the plan's open units.
 
         A line whose words resemble those of linked work comes last, and is left unticked.
         """
@@ -160,26 +160,26 @@ class _ProposalRenderer:
         signature = Markdown("\n\n").join((signature, *split.remarks))
         brief = replace(self._brief, text=f"{self._coverage.whole.text}\n{self._source}")
         issues = tuple(remove_flawed_lines(issue, brief, self._audience) for issue in split.issues)
-        verified = verify_proposal(Proposal(issues, ()), brief, self._audience, by_model=False)
+        verified = verify_draft(SplitDraft(issues, ()), brief, self._audience, by_model=False)
         return self.render(verified, signature, split.possible_duplicates, split.held)
 
-    def render_batch(self, signature: Markdown) -> RenderedProposal:
+    def render_batch(self, signature: Markdown) -> RenderedDraft:
         """Render one entry for all chosen repositories. A flaw in the person's words is theirs to edit."""
         entry = build_entry(self._brief, self._audience)
         if entry is None:
-            return RenderedProposal(None, DraftAuthorKind.TEMPLATE, None)
+            return RenderedDraft(None, DraftAuthorKind.TEMPLATE, None)
         self._is_batch = True
-        remarks = [signature]
+        notes = [signature]
         if self._form.script:
-            remarks.append(self._say.by_script(key=entry.issue.key, profile=self._form.script))
+            notes.append(self._say.by_script(key=entry.issue.key, profile=self._form.script))
         brief = replace(self._brief, text=f"{self._coverage.whole.text}\n{self._source}")
-        for problem in verify_proposal(Proposal((entry.issue,), ()), brief, self._audience, by_model=False).problems:
+        for problem in verify_draft(SplitDraft((entry.issue,), ()), brief, self._audience, by_model=False).problems:
             why = render_split_problem(problem.key, problem.flaw.value, problem.item, self._audience)
-            remarks.append(self._say.needs_edit(why=why))
+            notes.append(self._say.needs_edit(why=why))
         divided = [*set_overwrites_apart(entry, self._form, self._audience)]
         self._overwrites = {checked.issue.key: sighting for checked, sighting in divided if sighting}
         entries = tuple(checked for checked, _ in divided)
-        return self.render(VerifiedProposal(entries, (), ()), "\n\n".join(remarks), {})
+        return self.render(VerifiedDraft(entries, (), ()), "\n\n".join(notes), {})
 
     def _find_similar_work(self) -> dict[FactId, IssueId]:
         """Return, for each line that resembles a linked item, that item.
@@ -208,11 +208,11 @@ class _ProposalRenderer:
 
     def render(
         self,
-        verified: VerifiedProposal,
+        verified: VerifiedDraft,
         signature: str,
         possible_duplicates: Mapping[str, IssueId],
         unticked_keys: Collection[str] = (),
-    ) -> RenderedProposal:
+    ) -> RenderedDraft:
         """Render the whole proposal. Raise ``NoDraft`` if one comment cannot hold all its issues.
 
         ``possible_duplicates`` maps the key of an issue to existing work that may be the same. Those issues
@@ -222,9 +222,9 @@ class _ProposalRenderer:
         if verified.proposed_count > MAX_PROPOSED_ISSUES:
             raise refusal
         issues, problems = self._drop_issues_with_markup(verified)
-        only_repeats = not self._brief.theory and {problem.flaw for problem in problems} == {ProposalFlaw.DUPLICATE}
+        only_repeats = not self._brief.theory and {problem.flaw for problem in problems} == {DraftFlaw.DUPLICATE}
         if not (issues or only_repeats or any(entry.why for entry in verified.left_out)):
-            return RenderedProposal(None, DraftAuthorKind.TEMPLATE, None, flaws=list_flaws(problems))
+            return RenderedDraft(None, DraftAuthorKind.TEMPLATE, None, flaws=list_flaws(problems))
         issues, written = self._complete_issues(issues, verified.left_out)
         if reasons_not_to_start := [*self._list_reasons_not_to_start()]:
             unticked_keys = [issue.key for issue in written]
@@ -248,19 +248,19 @@ class _ProposalRenderer:
             if not self._is_batch and (item := self._coverage.find_repeated_issue(checked.issue))
         }
         link_item = self._audience.render_item_link
-        remarks = {key: self._say.may_exist(name=link_item(item)) for key, item in possible_duplicates.items()}
-        remarks |= {key: self._say.passages_filed(name=link_item(item)) for key, item in repeated.items()}
-        remarks |= {key: describe_tick(sighting, self._audience) for key, sighting in self._overwrites.items()}
+        notes = {key: self._say.may_exist(name=link_item(item)) for key, item in possible_duplicates.items()}
+        notes |= {key: self._say.passages_filed(name=link_item(item)) for key, item in repeated.items()}
+        notes |= {key: describe_tick(sighting, self._audience) for key, sighting in self._overwrites.items()}
         cites = self._list_cites(issues, verified, (*possible_duplicates.values(), *repeated.values()))
-        for middle in self._list_forms_of_issues(issues, written, remarks, unticked_keys):
+        for middle in self._list_forms_of_issues(issues, written, notes, unticked_keys):
             text = "\n\n".join((*opening, *middle, *closing))
-            if len(text) <= MAX_PROPOSAL_CHARS and not find_placement_flaw(text, COMMENT_PADDING):
-                return RenderedProposal(text, DraftAuthorKind.TEMPLATE, None, cites)
+            if len(text) <= MAX_DRAFT_CHARS and not find_placement_flaw(text, COMMENT_PADDING):
+                return RenderedDraft(text, DraftAuthorKind.TEMPLATE, None, cites)
         raise refusal
 
-    def _propose_plan_title(self, verified: VerifiedProposal) -> Iterator[str]:
+    def _propose_plan_title(self, verified: VerifiedDraft) -> Iterator[str]:
         """Yield the line with a new title for the plan, if it needs one."""
-        # A person may have edited the title of the proposal that is revised.
+        # A person may have edited the title of the draft that is revised.
         earlier = self._brief.wish and self._brief.wish.earlier
         title = (earlier and earlier.title) or verified.title
         if not (title and verified.issues and has_provisional_title(self._brief.target, self._audience)):
@@ -269,8 +269,8 @@ class _ProposalRenderer:
         if title != self._brief.title and find_text_flaw(line) is None:
             yield line
 
-    def _drop_issues_with_markup(self, verified: VerifiedProposal) -> tuple[list[CheckedIssue], list[ProposalProblem]]:
-        """Return the issues without those that would make each edit of the proposal invalid, and all problems."""
+    def _drop_issues_with_markup(self, verified: VerifiedDraft) -> tuple[list[CheckedIssue], list[DraftProblem]]:
+        """Return the issues without those that would make each edit of the draft invalid, and all problems."""
         issues = [*map(self._add_line_requirements, verified.issues)]
         problems = [*verified.problems]
         for checked in tuple(issues):
@@ -279,7 +279,7 @@ class _ProposalRenderer:
             block = self._render_issue_details(written, checked.issue.quote)
             if find_text_flaw(f"{row}\n\n{block}") is not None:
                 issues = drop_issue(written.key, issues, self._audience)
-                problems.append(ProposalProblem(written.key, ProposalFlaw.MARKUP))
+                problems.append(DraftProblem(written.key, DraftFlaw.MARKUP))
         return issues, problems
 
     def _complete_issues(
@@ -299,9 +299,9 @@ class _ProposalRenderer:
         return completed, written
 
     def _list_cites(
-        self, issues: Sequence[CheckedIssue], verified: VerifiedProposal, similar: Iterable[IssueId]
+        self, issues: Sequence[CheckedIssue], verified: VerifiedDraft, similar: Iterable[IssueId]
     ) -> tuple[IssueId, ...]:
-        """List the repositories and items that the proposal names."""
+        """List the repositories and items that the draft names."""
         repos = (*(repo for checked in issues for repo in checked.repos), *self._find_repos_of_cited_files(verified))
         repos += tuple(self._list_repos_without_issue(issues))
         cites = {IssueId(repo, 0) for repo in repos}
@@ -380,7 +380,7 @@ class _ProposalRenderer:
         if names := find_awaited_plans(source):
             yield self._say.awaited_plans(names=Markdown(", ").join(map(render_as_code, names)))
 
-    def _find_repos_of_cited_files(self, verified: VerifiedProposal) -> Iterator[RepoId]:
+    def _find_repos_of_cited_files(self, verified: VerifiedDraft) -> Iterator[RepoId]:
         """Yield the repositories of the files that the model cites as evidence that a line is done already."""
         for entry in verified.left_out:
             for file in entry.files:
@@ -442,9 +442,9 @@ class _ProposalRenderer:
             yield mermaid.render_label_flowchart(labels, arrows)
             yield f"<sub>{self._say.graph_caption()}</sub>"
 
-    def _render_issue_details(self, issue: comment.WrittenIssue, quote: str, remark: str | None = None) -> str:
-        remarks = (quote and self._say.serves(words=render_as_code(quote)), remark)
-        return comment.render_issue_block(issue, [*filter(None, remarks)], self._audience.language)
+    def _render_issue_details(self, issue: comment.WrittenIssue, quote: str, note: str | None = None) -> str:
+        notes = (quote and self._say.serves(words=render_as_code(quote)), note)
+        return comment.render_issue_block(issue, [*filter(None, notes)], self._audience.language)
 
     def _to_comment_issue(self, checked: CheckedIssue, starts: Iterable[int]) -> comment.WrittenIssue:
         """Convert a checked issue, whose open lines begin at ``starts``, to the form in which the comment shows it."""
@@ -466,7 +466,7 @@ class _ProposalRenderer:
         )
 
     def _render_left_out_lines(
-        self, issues: Sequence[CheckedIssue], verified: VerifiedProposal, problems: Sequence[ProposalProblem]
+        self, issues: Sequence[CheckedIssue], verified: VerifiedDraft, problems: Sequence[DraftProblem]
     ) -> Iterator[str]:
         """Yield the paragraphs on the lines that no proposed issue covers, and on the problems that were found."""
         covered = {line for checked in issues for line in checked.issue.lines}

@@ -11,18 +11,6 @@ from typing import Any
 
 from bot.basics.record import Record
 from bot.basics.vocabulary import DraftId, Index, Instant, IssueId, Language, RepoId
-from bot.features.agents.proposals import comment
-from bot.features.agents.proposals.facts import (
-    SPLIT_ISSUES,
-    SPLITS,
-    Split,
-    SplitPart,
-    list_awaited_parts,
-    update_split_part,
-)
-from bot.features.agents.proposals.names import may_file_for_plan
-from bot.features.agents.proposals.passages.whole_plan import read_plan_version
-from bot.features.agents.proposals.texts import TEXTS
 from bot.features.agents.split.copying import append_passages
 from bot.features.agents.split.origin import (
     digest_plan_entries,
@@ -31,6 +19,18 @@ from bot.features.agents.split.origin import (
     render_hidden_details,
     strip_hidden_details,
 )
+from bot.features.agents.split_drafts import comment
+from bot.features.agents.split_drafts.facts import (
+    SPLIT_ISSUES,
+    SPLITS,
+    Split,
+    SplitPart,
+    list_awaited_parts,
+    update_split_part,
+)
+from bot.features.agents.split_drafts.names import may_file_for_plan
+from bot.features.agents.split_drafts.passages.whole_plan import read_plan_version
+from bot.features.agents.split_drafts.texts import TEXTS
 from bot.github import listing
 from bot.github.objects import Comment, IssueWithLabels, extract_label_names, parse_shape, to_actor
 from bot.github.own.seal import find_seal
@@ -190,7 +190,7 @@ def _find_split(action: FilePart | ClosePart, state: State) -> Split | None:
 def _find_written_issue(
     split: Split, part: SplitPart, audience: Audience, language: Language
 ) -> comment.WrittenIssue | None:
-    """Return the entry of ``part`` in the approved proposal. A revert has none, so ecos words its issues."""
+    """Return the entry of ``part`` in the approved draft. A revert has none, so ecos words its issues."""
     if part.revert:
         say = TEXTS[language]
         changes = part.revert.changes
@@ -200,7 +200,7 @@ def _find_written_issue(
         return comment.WrittenIssue(
             key=part.entry, title=title, repository="", skills=(), needs=(), lines=(), body=body
         )
-    issues = comment.parse_proposal(audience.words(split.body) or "").issues
+    issues = comment.parse_split_draft(audience.words(split.body) or "").issues
     return next((proposed for proposed in issues if proposed.key == part.entry), None)
 
 

@@ -8,7 +8,7 @@ from typing import Literal, NamedTuple, cast
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.api.comments import has_words_of_person
-from bot.api.remarks import ThreadReader, has_words_for_thread
+from bot.api.feedback import ThreadReader, has_words_for_thread
 from bot.basics.vocabulary import CommentId, Instant, IssueId
 from bot.features.agents.claims.comment_receipts import CommentsFetched
 from bot.record.snapshots import Actor
@@ -22,10 +22,10 @@ from bot.state.feature_tables.comment_receipts import (
     get_receipt,
     map_delivered_versions,
     name_comment_version,
-    name_wish_version,
+    name_plan_feedback_version,
 )
 from bot.state.feature_tables.consent import RequestKind, WorkRequest, list_unnoted_requests, move_to_end_of_second
-from bot.state.feature_tables.wishes import Wish
+from bot.state.feature_tables.plan_feedback import PlanFeedback
 
 MAX_UNANSWERED_CHARS = 30_000
 """Once unanswered comments take this much beside the context's size, further ones are shortened like all others."""
@@ -54,7 +54,7 @@ class CommentHandover:
 
     def offer(self, entry: _Entry, comment: CommentId, body: str, thread: IssueId, *, is_plan: bool = False) -> None:
         """Note that ``entry`` stands for ``comment`` in ``thread``."""
-        if self._run and has_words_of_person(body, thread, self._state, self.reader, counts_remarks=not is_plan):
+        if self._run and has_words_of_person(body, thread, self._state, self.reader, counts_feedback=not is_plan):
             self._offered_comments[id(entry)] = _OfferedComment(entry, name_comment_version(comment, body))
 
     def note_author(
@@ -63,16 +63,16 @@ class CommentHandover:
         """Note that the agent gets ``text`` from ``author``, since its runner may not work for them."""
         if self._run is None or self._run.is_scripted or not text or not text.strip():
             return
-        has_words = partial(has_words_for_thread, text, thread, self._state, self.reader, counts_remarks=True)
+        has_words = partial(has_words_for_thread, text, thread, self._state, self.reader, counts_feedback=True)
         is_only_thanks = has_words(counts_thanks=True) and not has_words(counts_thanks=False)
         if not is_only_thanks:
             at = move_to_end_of_second(edited_at) if edited_at else written_at
             self._requests.append(WorkRequest(RequestKind.FEEDBACK, author, at, thread))
 
-    def offer_wish(self, entry: _Entry, wish: Wish) -> None:
-        """Note that ``entry`` stands for ``wish``."""
+    def offer_plan_feedback(self, entry: _Entry, feedback: PlanFeedback) -> None:
+        """Note that ``entry`` stands for ``feedback``."""
         if self._run:
-            self._offered_comments[id(entry)] = _OfferedComment(entry, name_wish_version(wish))
+            self._offered_comments[id(entry)] = _OfferedComment(entry, name_plan_feedback_version(feedback))
 
     @contextmanager
     def spare_unanswered(self, report: ContextReport) -> Iterator[None]:

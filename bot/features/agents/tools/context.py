@@ -11,24 +11,24 @@ from bot.api.attributed_text import AttributedTextRow
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.api.comments import ListedComment, fetch_thread
-from bot.api.remarks import has_words_for_thread
+from bot.api.feedback import has_words_for_thread
 from bot.api.result_truncation import truncate_result
 from bot.basics.vocabulary import Instant, IssueId, ItemKind, Relation
 from bot.features.agents.claims.facts import NOTES
 from bot.features.agents.claims.full_texts import read_full_text
 from bot.features.agents.tools.comment_handover import CommentHandover
 from bot.features.agents.tools.earlier_work import list_earlier_work, list_own_work
-from bot.features.agents.tools.findings import list_findings_to_mend
+from bot.features.agents.tools.findings import list_findings_to_fix
 from bot.features.agents.tools.finished_blockers import describe_blocker_progress, list_blockers
 from bot.features.agents.tools.holds import list_questions_and_answers
+from bot.features.agents.tools.plan_feedback import list_early_plan_feedback
 from bot.features.agents.tools.pull_report import add_pull_report_to_context
-from bot.features.agents.tools.wishes import list_early_wishes
 from bot.messaging.events.formats import format_timestamp
 from bot.orchestrator.say.audience import get_other_end
 from bot.record.link import Link
 from bot.runner_api import agent_tools as tools
-from bot.state.feature_tables.joint_runs import find_joined_pull, list_pull_members
 from bot.state.feature_tables.repairs import is_persons_pull
+from bot.state.feature_tables.shared_runs import find_joined_pull, list_pull_members
 from bot.state.visibility import may_show_code
 from bot.work.status import WorkModel
 from bot.work.surrounding_plans import list_nearest_plans, list_surrounding_items
@@ -227,9 +227,9 @@ async def build_context_report(
         result["joined_issues"] = [await collector.describe_item(other, with_text=True) for other in sorted(closed)]
     result["questions"] = await list_questions_and_answers(caller, item)
     result["plan"] = [await collector.describe_plan(plan, params) for plan in nearest_plans]
-    wishes = list_early_wishes(caller, item, handover)
-    own_remarks = [wish for wish in wishes if wish["on"] == issue["item"]]
-    result["plan_comments"] = [wish for wish in wishes if wish not in own_remarks]
+    plan_feedback = list_early_plan_feedback(caller, item, handover)
+    own_feedback = [feedback for feedback in plan_feedback if feedback["on"] == issue["item"]]
+    result["plan_comments"] = [feedback for feedback in plan_feedback if feedback not in own_feedback]
     result["plan_comments"] += await collector.list_plan_comments(nearest_plans)
     blockers = list_blockers(item, other_issues, work)
     result["blockers"] = await collector.describe_blockers(blockers, work)
@@ -240,7 +240,7 @@ async def build_context_report(
     result["own_work"] = [entry for entry in own_work if entry not in result["earlier_work"]]
     pull_entries = await collector.describe_items("pull_requests", pulls)
     result["pull_requests"] = cast("list[tools.PullEntry]", pull_entries)  # details follow below
-    comments = (*own_remarks, *await collector.list_comments(item))
+    comments = (*own_feedback, *await collector.list_comments(item))
     result["decisions"] = sorted(comments, key=lambda entry: entry.get("at") or "", reverse=True)
     result["notes"] = await collector.list_notes(item)
     session_items = [*dict.fromkeys((item, *list_surrounding_items(item, work)))]
@@ -249,7 +249,7 @@ async def build_context_report(
     result["session_notes"] = sessions["session_notes"]
     result["untrusted"] = collector.untrusted if with_untrusted else []
     collector.left_out |= await add_pull_report_to_context(result, caller, item, params.size, handover)
-    result["findings"] = list_findings_to_mend(caller, item)
+    result["findings"] = list_findings_to_fix(caller, item)
     collector.left_out["untrusted"] = 0 if with_untrusted else len(collector.untrusted)
     result["left_out"] = {name: count for name, count in collector.left_out.items() if count}
     result["comments"] = result["decisions"]  # one list, so it is shortened under both names

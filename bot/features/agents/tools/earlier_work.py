@@ -8,8 +8,8 @@ from bot.basics.vocabulary import IssueId, ItemState, RepoId
 from bot.features.agents.claims.facts import NOTES
 from bot.features.agents.tools.finished_blockers import find_pull_of_item, is_finished_or_joined
 from bot.runner_api.agent_tools import EarlierWorkEntry
-from bot.state.feature_tables.joint_runs import find_joined_pull, has_state, list_pull_members
 from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS, PushedCommit
+from bot.state.feature_tables.shared_runs import find_joined_pull, has_state, list_pull_members
 from bot.state.visibility import may_show_code
 
 MAX_NOTES_PER_BLOCKER = 10

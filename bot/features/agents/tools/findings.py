@@ -1,15 +1,15 @@
-"""Gives the tool ``context`` the findings that a repair can mend."""
+"""Gives the tool ``context`` the findings that a repair can fix."""
 
 from bot.api.caller import Caller
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.repairs.findings import ORIGIN_BY_KIND, list_quoted_repos, select_findings, word_as_plain_text
-from bot.features.agents.tools.repair_instructions import has_remark_for_whole_pull
+from bot.features.agents.tools.repair_instructions import has_feedback_for_whole_pull
 from bot.orchestrator.say.audience import Audience
 from bot.runner_api.pull_rows import FindingRow
 from bot.state.feature_tables.claims import find_closing_items
 
 
-def list_findings_to_mend(caller: Caller, item: IssueId) -> list[FindingRow]:
+def list_findings_to_fix(caller: Caller, item: IssueId) -> list[FindingRow]:
     """List what is wrong with the open pull request ``item``, or with the work on the issue ``item``."""
     state = caller.state
     # What a runner's agent reads may end up in the pull request of its own issue, whichever item it asks about.
@@ -19,7 +19,7 @@ def list_findings_to_mend(caller: Caller, item: IssueId) -> list[FindingRow]:
     for pull in (item, *sorted(find_closing_items(item, state))):
         if pull not in state.items or not state.items[pull].is_open_pull:
             continue
-        is_for_whole_pull = item == pull or has_remark_for_whole_pull(pull, item, state)
+        is_for_whole_pull = item == pull or has_feedback_for_whole_pull(pull, item, state)
         for finding in select_findings(item, pull, audience, is_for_whole_pull=is_for_whole_pull):
             quoted_repos = list_quoted_repos(finding, pull)
             if not all(repo in caller.sees and audience.may_read_code(repo) for repo in quoted_repos):

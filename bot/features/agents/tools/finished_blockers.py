@@ -11,7 +11,7 @@ from bot.messaging.events.formats import format_timestamp
 from bot.runner_api.agent_tools import BlockerEntry
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import find_closing_pull, find_merged_closing_pull
-from bot.state.feature_tables.joint_runs import find_joined_pull
+from bot.state.feature_tables.shared_runs import find_joined_pull
 from bot.state.model import State
 from bot.work.endings import get_end_reason
 from bot.work.graph import find_reachable

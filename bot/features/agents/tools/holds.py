@@ -7,8 +7,8 @@ from contextlib import suppress
 from bot.api.arguments import Outcome, build_success, validate_text
 from bot.api.caller import Caller
 from bot.api.calls import Calls
+from bot.api.feedback import strip_feedback_for_others
 from bot.api.link_limits import check_agent_may_link
-from bot.api.remarks import strip_remarks_for_others
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import Instant, IssueId, Language, Permission, Relation
 from bot.features.agents.claims.hold_facts import AskCalled, BlockCalled, CycleRefused
@@ -29,9 +29,9 @@ from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.batches import BATCH_ISSUES, find_accepted_no_change, find_pull_of_script
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.holds import QUESTIONS, QuestionAnswer, find_open_question
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.repairs import has_withheld_question
 from bot.state.feature_tables.reverts import REVERT_ISSUES
+from bot.state.feature_tables.shared_runs import SHARED_RUN_MEMBERS
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.feature_tables.standing_back import require_not_standing_back
 from bot.state.own_texts import is_users_login, may_be_edited_by_others
@@ -106,7 +106,7 @@ class HoldTools:
     async def post_question(
         self, caller: Caller, item: IssueId, token: int | None, question: str, *, not_planned: bool
     ) -> Outcome:
-        """Post a question on ``item``, or the proposal to drop it, and put the issue on hold until a person
+        """Post a question on ``item``, or the draft to drop it, and put the issue on hold until a person
         responds.
         """
         require_not_standing_back(caller.state)
@@ -202,8 +202,8 @@ def _check_blocker(caller: Caller, item: IssueId, blocker: IssueId) -> None:
 
 
 def _find_plan_that_goes_on(caller: Caller, item: IssueId, question: str) -> IssueId | None:
-    """Return the plan of the joint run or the batch of ``item``, if ``question`` says that it needs no change."""
-    member = JOINT_RUN_MEMBERS.of(caller.state).get(item)
+    """Return the plan of the shared run or the batch of ``item``, if ``question`` says that it needs no change."""
+    member = SHARED_RUN_MEMBERS.of(caller.state).get(item)
     run = AGENT_RUNS.of(caller.state).get(item)
     if run is None or not says_no_change_is_needed(question):
         return None
@@ -269,7 +269,7 @@ def read_answer(caller: Caller, item: IssueId, answer: QuestionAnswer) -> str | 
     is_edited = may_be_edited_by_others(item, Instant(0), caller.state)
     if text and (is_edited or not is_users_login(answer.login, caller.state)):
         text = strip_hidden_markup(text)  # A cut could turn what was hidden into text.
-    return strip_remarks_for_others(text, item, caller.state) if text and answer.comment else text
+    return strip_feedback_for_others(text, item, caller.state) if text and answer.comment else text
 
 
 async def list_questions_and_answers(caller: Caller, item: IssueId) -> list[QuestionEntry]:

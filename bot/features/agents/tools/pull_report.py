@@ -13,7 +13,7 @@ from msgspec import Struct, field
 from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
 from bot.api.comments import find_edit_time, get_comment_id, is_worth_reading
-from bot.api.remarks import ThreadReader, strip_remarks_for_others
+from bot.api.feedback import ThreadReader, strip_feedback_for_others
 from bot.api.result_truncation import truncate_result
 from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId, IssueRef, ItemKind, ItemState
@@ -353,7 +353,7 @@ async def _build_review_row(
     passage = await caller.attribute_comment(pull, text.body or "", author, _get_submission_time(text))
     if not passage.readable:
         return None
-    passage = replace(passage, source=strip_remarks_for_others(text.body or "", pull, caller.state, reader))
+    passage = replace(passage, source=strip_feedback_for_others(text.body or "", pull, caller.state, reader))
     written_at = format_timestamp(_get_submission_time(text))
     row = ReviewRow(
         pull_request=str(caller.format_item_name(pull)),

@@ -189,16 +189,16 @@ class ClaimTools:
         if isinstance(cause, WorkRefused):
             return cause
         token = token or self._calls.find_claim_token(cause, item)
-        remarks = (
+        feedback_items = (
             f" You also hold {', '.join(map(caller.format_item_name, other_held_items))}." if other_held_items else ""
         )
         if question and question.answer and question.answer.text:
-            remarks += " A question about it was answered: `context` has both."
+            feedback_items += " A question about it was answered: `context` has both."
         if notes := NOTES.of(caller.state).get(item):
-            remarks += f" Notes from earlier work: {len(notes)}; `context` has them."
+            feedback_items += f" Notes from earlier work: {len(notes)}; `context` has them."
         if caller.holder == TERMINAL_HOLDER and (reasons := list_reasons_not_ready(item, caller.build_work_model())):
-            remarks += f" It is not ready: {render_reasons(reasons, caller.format_item_name)}."
-        message = f"You hold {caller.format_item_name(item)} with token {token}.{remarks}"
+            feedback_items += f" It is not ready: {render_reasons(reasons, caller.format_item_name)}."
+        message = f"You hold {caller.format_item_name(item)} with token {token}.{feedback_items}"
         status = caller.describe_status(item, self.backlog.get_or_build_work(caller))
         outcome = build_success(message, {"token": token, **status})
         return add_repair_instructions(caller, outcome, pull, reasons_to_repair) if pull else outcome

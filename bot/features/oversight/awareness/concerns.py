@@ -9,7 +9,7 @@ from functools import cache
 from itertools import pairwise
 
 from bot.basics.vocabulary import DAY, HOUR, Instant, IssueId, ItemKind, Relation, RepoId
-from bot.features.agents.proposals.facts import SPLITS
+from bot.features.agents.split_drafts.facts import SPLITS
 from bot.features.oversight.awareness.open_work import OpenWork
 from bot.features.oversight.awareness.signal import AwarenessRuleId, AwarenessSignal
 from bot.record.link import Link
@@ -46,7 +46,7 @@ MIN_SCOPE_GROWTH_SHARE = 0.2
 
 
 def find_hold_signal(item: IssueId, work: OpenWork) -> AwarenessSignal | None:
-    """Return the signal for an agent's open question or proposal on ``item``, or for agents giving it back
+    """Return the signal for an agent's open question or draft on ``item``, or for agents giving it back
     too often.
     """
     if is_being_closed_unchanged(item, work.state, work.now):

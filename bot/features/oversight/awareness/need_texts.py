@@ -4,7 +4,7 @@ from collections.abc import Sequence
 
 from bot.basics.vocabulary import DraftId, IssueId, Language
 from bot.features.agents.batches.left_out import describe_left_out_repositories
-from bot.features.agents.orders.texts import describe_trouble
+from bot.features.agents.recurring_changes.texts import describe_trouble
 from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.runs.turn import Mover, Turn
 from bot.features.agents.runs.turns.texts import leave_to_operator, render_turn
@@ -33,11 +33,11 @@ from bot.features.pulls.merging.findings.listing import list_plan_objections
 from bot.features.pulls.merging.pins.pin_texts import describe_pin_stage
 from bot.features.pulls.merging.texts import describe_harm, describe_stage
 from bot.orchestrator.say.audience import Audience
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.merges import find_request_to_show
-from bot.state.feature_tables.pin_rehearsals import is_rehearsal_due
+from bot.state.feature_tables.pin_test_installs import is_test_install_due
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReviewStage
 from bot.state.feature_tables.repairs import get_repair_state
+from bot.state.feature_tables.shared_runs import SHARED_RUN_MEMBERS
 from bot.state.reachability import find_unreachable_repos
 from bot.text.templates import Markdown
 from bot.work.pulls import list_issues_worked_on
@@ -71,7 +71,7 @@ def describe_entry(
     else:
         text = _describe_item_entry(entry, audience, language, before_step=Markdown("\n" if in_lines else ""))
         reviewed = (entry.pulls or (entry.item,)) if entry.rule is NeedKind.REVIEW else ()
-        if untried := [pull for pull in reviewed if is_rehearsal_due(pull, state)]:
+        if untried := [pull for pull in reviewed if is_test_install_due(pull, state)]:
             text = texts.untried(text=text, name=_name_items(untried, audience, language))
     if entry.item is None:
         text = leave_to_operator(text, audience, language)
@@ -121,7 +121,7 @@ def _describe_item_entry(entry: Entry, audience: Audience, language: Language, b
         text = leave_to_operator(text, audience, language)
     elif entry.rule is NeedKind.STALLED:
         text = describe_equal_turns(entry.turns, audience, language)
-    elif entry.rule is NeedKind.ORDER:
+    elif entry.rule is NeedKind.RECURRING_CHANGE:
         text = describe_trouble(entry.item, audience, language)
     elif entry.rule is NeedKind.GATEWAY_DOWN:
         text = texts.gateway_down(item=item)
@@ -153,8 +153,8 @@ def _name_items(items: Sequence[IssueId], audience: Audience, language: Language
 
 
 def _find_run_target(issue: IssueId, audience: Audience) -> IssueId:
-    """Return the item to name in ``ecos run``: the plan of the joint run of ``issue``, or else the issue."""
-    member = JOINT_RUN_MEMBERS.of(audience.state).get(issue)
+    """Return the item to name in ``ecos run``: the plan of the shared run of ``issue``, or else the issue."""
+    member = SHARED_RUN_MEMBERS.of(audience.state).get(issue)
     return member.plan if member and audience.can_see_item(member.plan) else issue
 
 
@@ -231,6 +231,6 @@ def _describe_review(pull: IssueId, address: Markdown, audience: Audience, langu
         return texts.review(item=item, approved=approved, doubtful=doubtful, has_issue=has_issue, address=address)
     request, requested = merge
     stage_text = describe_stage(requested, audience, language)
-    if requested.is_mended:
+    if requested.is_fixed:
         return texts.pull_line(item=item, words=stage_text, address=address)
     return texts.merge(item=item, by=request.by.login, stopped=requested.has_stopped, words=stage_text, address=address)

@@ -8,14 +8,14 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 
 from bot.basics.vocabulary import Instant, IssueId
-from bot.features.agents.orders.texts import list_visible_orders, needs_attention
+from bot.features.agents.recurring_changes.texts import list_visible_recurring_changes, needs_attention
 from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.runs.turn import Turn, TurnCause
 from bot.features.agents.runs.turns.finder import TurnFinder
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS, LiveFacts
+from bot.features.oversight.awareness.drafts import find_drafts
 from bot.features.oversight.awareness.merges import HalfMerge, find_half_merges
 from bot.features.oversight.awareness.open_work import OpenWork
-from bot.features.oversight.awareness.proposals import find_proposals
 from bot.features.oversight.awareness.ranking import (
     choose_line_positions,
     list_signals,
@@ -68,7 +68,7 @@ class NeedKind(StrEnum):
     PIN = "pin"
     REVIEW = "review"
     PROPOSAL = "proposal"
-    ORDER = "order"
+    RECURRING_CHANGE = "order"
     """A round of a repeated script or copy has failed or was skipped, or its order has ended by itself."""
     ROLL_UP_REFUSED = "roll-up-refused"
 
@@ -97,7 +97,7 @@ class Entry:
     unfinished_count: int = 0
     """How many issues of that plan are not part of the review yet."""
     page_url: str = ""
-    """The address of the page with the proposal or the review of agents' work, if a dashboard runs."""
+    """The address of the page with the draft or the review of agents' work, if a dashboard runs."""
     half_merge: HalfMerge | None = None
     live: LiveFacts = field(default=NO_LIVE_FACTS, compare=False)
     """What the next step of a review or a merge needs. That is costly, and so is found only for a shown entry."""
@@ -146,7 +146,7 @@ def collect_needs(
             entries.insert(0, Entry(NeedKind.STANDS_BACK.value, NeedKind.STANDS_BACK))
         entries += _find_paused_profiles(work)
         entries += _find_long_outage(audience, live)
-        entries += _find_troubled_orders(audience)
+        entries += _find_troubled_recurring_changes(audience)
         open_items = work.model.open_items_including_hidden
         pulls = {item.id for item in open_items if item.is_open_pull}
         issues = {item.id for item in open_items} - pulls
@@ -171,7 +171,7 @@ def collect_needs(
     # The entry for a request to merge would say the same again.
     pulls -= {entry.item for entry in pin_entries if entry.item and find_merge_request(entry.item, state)}
     entries += _list_reviews(find_pulls_awaiting_review(pulls - left_behind, work, finder), finder, live)
-    for name, draft in find_proposals(audience, within):
+    for name, draft in find_drafts(audience, within):
         key = _build_entry_key(NeedKind.PROPOSAL, name)
         page_url = _build_page_url(f"/drafts/{name}", live)
         entries.append(Entry(key, NeedKind.PROPOSAL, draft.item, draft.shown_at, name, page_url=page_url))
@@ -253,11 +253,11 @@ def _find_long_outage(audience: Audience, live: LiveFacts) -> Iterator[Entry]:
         yield Entry(NeedKind.GATEWAY_DOWN.value, NeedKind.GATEWAY_DOWN, min(waiting))
 
 
-def _find_troubled_orders(audience: Audience) -> Iterator[Entry]:
-    for plan, order in list_visible_orders(audience):
-        if order.report and needs_attention(plan, order, audience):
-            key = _build_entry_key(NeedKind.ORDER, plan, order.report.outcome)
-            yield Entry(key, NeedKind.ORDER, plan, order.report.at)
+def _find_troubled_recurring_changes(audience: Audience) -> Iterator[Entry]:
+    for plan, recurring_change in list_visible_recurring_changes(audience):
+        if recurring_change.report and needs_attention(plan, recurring_change, audience):
+            key = _build_entry_key(NeedKind.RECURRING_CHANGE, plan, recurring_change.report.outcome)
+            yield Entry(key, NeedKind.RECURRING_CHANGE, plan, recurring_change.report.at)
 
 
 def _find_refused_roll_ups(audience: Audience, within: Collection[IssueId] | None) -> Iterator[Entry]:

@@ -39,7 +39,7 @@ MAX_NAMED_ITEMS = 3
 
 _RANK_BY_RULE = {rule: rank for rank, rule in enumerate(AwarenessRuleId)}
 _QUESTION_RULES = {AwarenessRuleId.QUESTION, AwarenessRuleId.NOT_PLANNED}
-"""The rules whose signal is an agent's question or proposal."""
+"""The rules whose signal is an agent's question or draft."""
 _RULES_WITHOUT_ITEM_LIST = {
     AwarenessRuleId.STALE,
     AwarenessRuleId.ORPHAN,

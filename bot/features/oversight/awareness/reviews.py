@@ -17,12 +17,12 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_sequence import compute_merge_sequence
 from bot.state.feature_tables.claims import find_closing_pull
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull, list_pull_members
 from bot.state.feature_tables.merge_tests import MERGE_TESTS
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS, find_item_of_pushed_commits
 from bot.state.feature_tables.repair_causes import find_issue_for_repair
 from bot.state.feature_tables.repairs import is_agent_pull
+from bot.state.feature_tables.shared_runs import SHARED_RUN_MEMBERS, find_joined_pull, list_pull_members
 from bot.work.plan import compute_progress, find_contained_work
 from bot.work.pulls import list_issues_worked_on
 from bot.work.status import WorkModel, is_open_issue_in_served_repo
@@ -41,7 +41,7 @@ def find_pulls_awaiting_review(items: Iterable[IssueId], work: OpenWork, finder:
     people rather than bots, then the newest.
     """
     state = work.state
-    pulls = {item for item in items if _is_awaiting_review(item, work) and not finder.awaits_rehearsal(item)}
+    pulls = {item for item in items if _is_awaiting_review(item, work) and not finder.awaits_test_install(item)}
     pulls -= _find_growing_pulls(pulls, finder)
     if len(pulls) < 2:
         return [*pulls]
@@ -76,7 +76,7 @@ def _is_awaiting_review(pull: IssueId, work: OpenWork) -> bool:
 
 
 def _find_growing_pulls(pulls: Iterable[IssueId], finder: TurnFinder) -> set[IssueId]:
-    """Return those of ``pulls`` that belong to a joint run which goes on by itself, or after an answer.
+    """Return those of ``pulls`` that belong to a shared run which goes on by itself, or after an answer.
 
     A pull request with a request to merge is left out, since its review is over.
     """
@@ -84,15 +84,15 @@ def _find_growing_pulls(pulls: Iterable[IssueId], finder: TurnFinder) -> set[Iss
     return {
         pull
         for pull in pulls
-        if (plan := _find_joint_plan(pull, work))
+        if (plan := _find_plan_of_shared_run(pull, work))
         and plan in finder.growing_plans
         and not find_merge_request(pull, work.state)
     }
 
 
-def _find_joint_plan(pull: IssueId, work: WorkModel) -> IssueId | None:
-    """Return the plan to whose joint run ``pull`` belongs, or None."""
-    members = JOINT_RUN_MEMBERS.of(work.state)
+def _find_plan_of_shared_run(pull: IssueId, work: WorkModel) -> IssueId | None:
+    """Return the plan to whose shared run ``pull`` belongs, or None."""
+    members = SHARED_RUN_MEMBERS.of(work.state)
     if not members:
         return None
     # ecos may read a new pull request before its runner reports which issue has joined it.
@@ -109,7 +109,7 @@ def group_by_reviewed_item(pulls: Iterable[IssueId], finder: TurnFinder) -> dict
     is_finished = cache(partial(_is_finished, finder=finder))
     groups = defaultdict[IssueId, list[IssueId]](list)
     for pull in pulls:
-        plan = _find_joint_plan(pull, work)
+        plan = _find_plan_of_shared_run(pull, work)
         if plan is None and is_agent_pull(pull, work.state):
             issues = work.get_neighbours(pull).closes
             masters = work.masters.intersection(chain(*map(work.find_containing_items, issues)))

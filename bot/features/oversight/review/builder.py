@@ -13,14 +13,14 @@ from bot.features.agents.runs.texts import describe_awaited_push
 from bot.features.agents.runs.turns.finder import TurnFinder
 from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.agents.runs.turns.texts import describe_turn
-from bot.features.agents.split.wishes.texts import describe_wishes
+from bot.features.agents.split.plan_feedback.texts import describe_plan_feedback
 from bot.features.oversight.review.conversation import describe_conversation
 from bot.features.oversight.review.data import (
     AgentDecision,
     AwaitedItem,
     MergeProgress,
     MissingIssue,
-    OutsideUsers,
+    OutsideDependents,
     PinCommit,
     PinMove,
     PullReview,
@@ -53,7 +53,7 @@ from bot.features.pulls.merging.findings.warnings import word_warnings
 from bot.features.pulls.merging.guards.check_summary import summarize_stored_checks
 from bot.features.pulls.merging.harms import describe_harmful_landings
 from bot.features.pulls.merging.outside.texts import find_missing_issues
-from bot.features.pulls.merging.pins.rehearsal_texts import (
+from bot.features.pulls.merging.pins.pin_test_install_texts import (
     PinReader,
 )
 from bot.features.pulls.merging.predicting.prediction import predict_from_state
@@ -124,7 +124,7 @@ def describe_review(
     progress = compute_progress(plan, work)
     count = count_plan(plan, work)
     # A remark on an issue may come from a terminal, and is not for the readers of the plan's thread.
-    with_remarks = () if audience.where else (*covered, *missing)
+    with_details = () if audience.where else (*covered, *missing)
     return Review(
         item=name_item(plan, audience),
         done=count.done,
@@ -136,11 +136,11 @@ def describe_review(
         equal_diffs=name_equal_diffs(heads, audience),
         verdicts=list_verdicts(pulls.values()),
         warnings=describe_warnings(plan, warnings, audience, language),
-        wishes=describe_wishes(plan, audience, language, issues=with_remarks, keeps_backticks=keeps_backticks),
+        wishes=describe_plan_feedback(plan, audience, language, issues=with_details, keeps_backticks=keeps_backticks),
         plan_review=describe_plan_review(plan, audience, language, keeps_backticks=keeps_backticks),
         harmed_branches=describe_harmful_landings(plan, audience, language, keeps_backticks=keeps_backticks),
         reverts=describe_reverts(plan, audience, language),
-        outside_users=_list_outside_users(warnings, audience, language),
+        outside_users=_list_outside_dependents(warnings, audience, language),
         conversation=describe_conversation(plan, scope.comments, audience),
         decisions=_list_decisions(pulls.values()),
         unchanged=[*unchanged.values()],
@@ -225,7 +225,9 @@ def describe_warnings(
     ]
 
 
-def _list_outside_users(warnings: Sequence[Finding], audience: Audience, language: Language) -> list[OutsideUsers]:
+def _list_outside_dependents(
+    warnings: Sequence[Finding], audience: Audience, language: Language
+) -> list[OutsideDependents]:
     """List the warnings about libraries' users again, each with the issues that a split could add."""
     repositories = audience.state.repositories
     rows = []
@@ -233,7 +235,7 @@ def _list_outside_users(warnings: Sequence[Finding], audience: Audience, languag
         if not (isinstance(warning, UsersFinding) and (library := warning.library)):
             continue
         missing = find_missing_issues(library.outside_users, library.pull, audience)
-        row = OutsideUsers(
+        row = OutsideDependents(
             item=name_item(library.pull, audience),
             words=word_warnings([warning], audience, language)[0].words,
             plan=name_item(missing.plan, audience) if missing else None,

@@ -11,7 +11,7 @@ from bot.features.oversight.review.data import (
     UnseenImage,
 )
 from bot.features.oversight.review.issue_review import name_item, read_text
-from bot.features.pulls.merging.comments.answers import list_answered_remarks
+from bot.features.pulls.merging.comments.answers import list_answered_feedback
 from bot.features.pulls.merging.comments.report import CommentReport, JudgedComment
 from bot.features.pulls.merging.comments.rule import ThreadKind
 from bot.features.pulls.merging.comments.sending import format_sending_command
@@ -77,7 +77,7 @@ def _describe_reply(
         item=name_item(reply.issue, audience),
         pull_request=name_item(pull, audience),
         # A remark may come from a terminal, or from a thread that has other readers.
-        remarks=[] if audience.where else list_answered_remarks(reply, pull, report, audience),
+        remarks=[] if audience.where else list_answered_feedback(reply, pull, report, audience),
         agent_reply=strip_invisible_characters(read_text(reply.attempt.reply, audience)),
         command=format_sending_command(reply.issue if reply.issue.repo == pull.repo else pull, audience),
     )

@@ -10,11 +10,11 @@ from bot.basics.record import Record
 from bot.basics.vocabulary import PinStage
 from bot.features.agents.runs.plan_review.report import PlanReviewReport
 from bot.features.agents.runs.turns.texts import TurnDescription
-from bot.features.agents.split.wishes.texts import WishRow
+from bot.features.agents.split.plan_feedback.texts import PlanFeedbackRow
 from bot.features.pulls.merging.request.arguments import CheckSummary, PinSideEffect
 from bot.findings.command_results import CommandResults
+from bot.findings.detail import FindingDetail
 from bot.findings.kinds import FindingKind
-from bot.findings.remark import Remark
 from bot.findings.wording import WordedVerdict
 from bot.record.pins import PackageChange
 from bot.record.proof import CommitProof
@@ -87,7 +87,7 @@ class PushedCommitReview:
     has_outdated_review: bool = False
     """Whether a later commit was reviewed, so that the objections to this one no longer count."""
     proof: CommitProof | None
-    remarks: list[Remark]
+    remarks: list[FindingDetail]
     """The numbers of tests and the review of ``proof``, in words."""
 
 
@@ -99,7 +99,7 @@ class IssueReview:
     verdict: WordedVerdict
     criteria: list[str]
     deliveries: Sequence[PushedCommitReview]
-    copy_facts: Sequence[Remark] = ()
+    copy_facts: Sequence[FindingDetail] = ()
     """For a copy: who has changed its source, and which files it leaves out."""
 
 
@@ -259,7 +259,7 @@ class Conversation(Record, kw_only=True):
 
 
 @dataclass(kw_only=True)
-class OutsideUsers:
+class OutsideDependents:
     """What the merge of the library's pull request ``item`` does to the users that it leaves out."""
 
     item: NamedItem
@@ -279,7 +279,7 @@ class ReviewWarning(Record, kw_only=True):
     """The address of the comment that it is about, or empty."""
     words: str
     """The rest of a sentence that begins with the item's name."""
-    details: tuple[Remark, ...]
+    details: tuple[FindingDetail, ...]
     is_in_verdict: bool
     """Whether the review gives it as the reason for a verdict, or for the result of the plan's review."""
 
@@ -303,11 +303,11 @@ class Review:
     verdicts: list[VerdictRow]
     """The most doubtful comes first."""
     warnings: list[ReviewWarning]
-    wishes: list[WishRow]
+    wishes: list[PlanFeedbackRow]
     plan_review: PlanReviewReport | None
     harmed_branches: list[str]
     reverts: list[RevertRow]
-    outside_users: list[OutsideUsers]
+    outside_users: list[OutsideDependents]
     conversation: Conversation
     decisions: list[AgentDecision]
     unchanged: Sequence[UnchangedIssue]

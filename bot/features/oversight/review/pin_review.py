@@ -6,8 +6,8 @@ from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.oversight.review.data import PinProgress
 from bot.features.pulls.checks.rendering import find_head_commit
+from bot.features.pulls.merging.pins.pin_test_install_texts import PinReader, list_pin_side_effects
 from bot.features.pulls.merging.pins.pin_texts import announce_pins, describe_pin_stage
-from bot.features.pulls.merging.pins.rehearsal_texts import PinReader, list_pin_side_effects
 from bot.features.pulls.merging.predicting.prediction import foresee_requested_pulls
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.merges import MergeStage, RequestedPull, find_merge_request

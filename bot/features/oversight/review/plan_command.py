@@ -30,7 +30,7 @@ from bot.features.pulls.merging.findings.listing import (
     list_warnings,
 )
 from bot.features.pulls.merging.findings.repeated_failures import drop_repeated_failures, is_told_by_finding
-from bot.features.pulls.merging.pins.rehearsal_texts import list_pin_repos
+from bot.features.pulls.merging.pins.pin_test_install_texts import list_pin_repos
 from bot.features.pulls.merging.predicting.listing import may_merge
 from bot.features.pulls.merging.predicting.prediction import fetch_thorough_prediction, predict_from_state
 from bot.features.pulls.merging.predicting.prediction_texts import (

@@ -4,7 +4,7 @@ from collections.abc import Callable, Hashable, Iterable, Iterator
 
 from bot.basics.record import Record, replace
 from bot.features.oversight.review.data import NamedItem
-from bot.findings.remark import Remark
+from bot.findings.detail import FindingDetail
 from bot.findings.wording import WordedFinding
 
 
@@ -38,7 +38,7 @@ class Row(Record, kw_only=True):
     words: str = ""
     """Words of ecos after the names."""
     reasons: tuple[WordedFinding, ...] = ()
-    details: tuple[Remark, ...] = ()
+    details: tuple[FindingDetail, ...] = ()
     quotes: tuple[Quote, ...] = ()
     is_withheld: bool = False
     """Whether the row has lost its reasons, details and quotes, since its readers may not see them."""

@@ -8,8 +8,8 @@ from bot.basics.vocabulary import OPERATOR_LOGIN, Language
 from bot.features.oversight.review.data import NamedItem, Review, ReviewWarning, VerdictRow
 from bot.features.oversight.review.groups import keep_doubts
 from bot.features.oversight.review.section_rows import Quote, Row, Subject, group_rows, withhold_evidence
+from bot.findings.detail import FindingDetail
 from bot.findings.kinds import FindingKind, Verdict
-from bot.findings.remark import Remark
 from bot.findings.wording import word_objections
 from bot.text.equal_diffs import group_equal, group_repeated
 from bot.text.markdown.strip import strip_markdown
@@ -90,7 +90,7 @@ class _Layout:
         yield build(SectionKind.COPIES, self._list_copies(), group=group_equal)
         yield build(SectionKind.DECISIONS, self._list_decisions())
         yield build(SectionKind.ANSWERED, self._list_answers(), Tone.WARN)
-        yield build(SectionKind.WISHES, self._list_wishes())
+        yield build(SectionKind.WISHES, self._list_plan_feedback())
         yield build(SectionKind.IMAGES, self._list_images())
         yield build(SectionKind.NOTHING_FOUND, self._list_verdicts(Verdict.NOTHING_FOUND), Tone.GOOD, group_repeated)
         yield build(SectionKind.NEEDED_NO_CHANGE, self._list_needless_issues(), group=group_equal)
@@ -137,7 +137,7 @@ class _Layout:
             title=_to_words(self._say.section_title(kind=SectionKind.PLAN_REVIEW.value)),
             caption="",
             note=report.words,
-            rows=tuple(Row(details=(remark,)) for remark in word_objections(report.findings, self._language)),
+            rows=tuple(Row(details=(detail,)) for detail in word_objections(report.findings, self._language)),
         )
 
     def _list_verdicts(self, result: Verdict) -> Iterator[Row]:
@@ -146,7 +146,7 @@ class _Layout:
     def _list_warnings(self) -> Iterator[Row]:
         answers = self._review.conversation.answered_unchanged
         quoted_below = {text for answer in answers for text in (*answer.remarks, answer.agent_reply)}
-        quoted_below |= {wish.text for wish in self._review.wishes}
+        quoted_below |= {feedback.text for feedback in self._review.wishes}
         for warning in self._review.warnings:
             if not (warning.is_in_verdict or self._review.has_own_section(warning)):
                 details = tuple(row for row in warning.details if not (row.quote and row.quote in quoted_below))
@@ -182,7 +182,7 @@ class _Layout:
             reasons = "; ".join(issue.reasons) or _to_words(self._say.not_begun())
             if issue.has_unread_pull:
                 reasons = _to_words(self._say.unread_pull())
-            details = (Remark(issue.turn["words"]),) if issue.turn and not issue.has_unread_pull else ()
+            details = (FindingDetail(issue.turn["words"]),) if issue.turn and not issue.has_unread_pull else ()
             yield Row(subjects=(Subject(issue.item),), has_titles=True, words=f"{status} ({reasons})", details=details)
         for line in self._review.lines_without_issue:
             yield Row(task=line, words=_to_words(self._say.no_issue_yet()))
@@ -225,18 +225,20 @@ class _Layout:
             subject = Subject(answer.item, answer.pull_request)
             yield Row(subjects=(subject,), has_titles=True, quotes=(*map(Quote, answer.remarks), reply))
 
-    def _list_wishes(self) -> Iterator[Row]:
-        for wish in self._review.wishes if self._may_read_code(self._review.item) else ():
-            quotes = [Quote(wish.text)] if wish.text else []
-            if wish.planner_reply:
-                quotes.append(Quote(wish.planner_reply, is_by_model=True, speaker=_to_words(self._say.the_planner())))
-            label = self._say.wish_by(login=wish.by, is_operator=wish.by == OPERATOR_LOGIN)
-            yield Row(label=_to_words(label), words=wish.outcome, quotes=tuple(quotes))
+    def _list_plan_feedback(self) -> Iterator[Row]:
+        for feedback in self._review.wishes if self._may_read_code(self._review.item) else ():
+            quotes = [Quote(feedback.text)] if feedback.text else []
+            if feedback.planner_reply:
+                quotes.append(
+                    Quote(feedback.planner_reply, is_by_model=True, speaker=_to_words(self._say.the_planner()))
+                )
+            label = self._say.wish_by(login=feedback.by, is_operator=feedback.by == OPERATOR_LOGIN)
+            yield Row(label=_to_words(label), words=feedback.outcome, quotes=tuple(quotes))
 
     def _list_images(self) -> Iterator[Row]:
         for image in self._review.conversation.unseen_images:
             # An address stays a name, since a link or an image would lead to a host that its writer chose.
-            address = Remark(_to_words(self._say.image_address()), (image.address,))
+            address = FindingDetail(_to_words(self._say.image_address()), (image.address,))
             yield Row(subjects=(Subject(image.item, url=image.url),), details=(address,))
 
     def _list_needless_issues(self) -> Iterator[Row]:

@@ -4,11 +4,11 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import islice
 
 from bot.basics.vocabulary import IssueId, Language
+from bot.findings.detail import FindingDetail
 from bot.findings.finding import Finding
 from bot.findings.kinds import FindingKind, Verdict
 from bot.findings.markdown import cut_between_lines, render_reasons
 from bot.findings.of_commits import list_answers
-from bot.findings.remark import Remark
 from bot.findings.wording import WordedVerdict, word_answers, word_finding, word_objections, word_verdict
 from bot.github.writes.check_run import MAX_ANNOTATIONS_PER_REQUEST, Annotation, CheckRun, Conclusion
 from bot.orchestrator.say.audience import Audience
@@ -61,17 +61,17 @@ def _list_annotations(
     language = audience.language
     title = _render_title(word_verdict(findings, language), audience.render_short_name(issue), language)
     for finding in findings:
-        for place, remarks in _list_doubtful_places(finding, language):
+        for place, details in _list_doubtful_places(finding, language):
             path, line = split_place(place)
             if not path:
                 continue
-            lines = [word_finding(finding, language).words, *map(_render_plain_remark, remarks)]
+            lines = [word_finding(finding, language).words, *map(_render_plain_detail, details)]
             if line and finding.commit and finding.commit.commit != head:
                 lines.append(str(TEXTS[language].line_may_have_moved()))
             yield Annotation(path=path, line=line or 1, title=title, message="\n".join(lines))
 
 
-def _list_doubtful_places(finding: Finding, language: Language) -> Iterator[tuple[str, tuple[Remark, ...]]]:
+def _list_doubtful_places(finding: Finding, language: Language) -> Iterator[tuple[str, tuple[FindingDetail, ...]]]:
     """Yield the place of each weakened test or objection of ``finding``, with what is said about it."""
     check = finding.commit.check if finding.commit else None
     review = finding.commit.review if finding.commit else None
@@ -85,8 +85,8 @@ def _list_doubtful_places(finding: Finding, language: Language) -> Iterator[tupl
             yield answer.place, tuple(word_answers([answer], language))
 
 
-def _render_plain_remark(remark: Remark) -> str:
-    """Render ``remark`` for an annotation, in which GitHub shows no Markdown."""
-    names = " ".join(disarm_text(", ".join(remark.names)).split())
-    line = f"{remark.words} {names}".rstrip()
-    return f"{line}\n{quote_disarmed(remark.quote)}".rstrip()
+def _render_plain_detail(detail: FindingDetail) -> str:
+    """Render ``detail`` for an annotation, in which GitHub shows no Markdown."""
+    names = " ".join(disarm_text(", ".join(detail.names)).split())
+    line = f"{detail.words} {names}".rstrip()
+    return f"{line}\n{quote_disarmed(detail.quote)}".rstrip()

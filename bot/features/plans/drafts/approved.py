@@ -12,7 +12,7 @@ from bot.record.log_text import LogFormatter, format_provenance
 class DraftApproved(Fact):
     """Records that a draft was approved. The approval holds for the text ``body`` and no other.
 
-    That is the draft's text, or else ``ProposalSeen.trimmed``.
+    That is the draft's text, or else ``DraftCommentSeen.trimmed``.
     """
 
     draft: DraftId

@@ -10,8 +10,8 @@ from bot.commands.arguments import ArgumentParser, ArgumentSlot, ParsedArguments
 from bot.commands.canonical import (
     CanonicalWords,
     format_duration_argument,
+    format_feedback_argument,
     format_reference,
-    format_remark_argument,
     format_together_option,
 )
 from bot.commands.command import Command, CommandText
@@ -95,12 +95,12 @@ RESEARCH_SPEC = CommandSpec(
 
 
 class Split(Command):
-    """The command ``/ecos split``, which asks for a proposal of the issues that a plan lacks."""
+    """The command ``/ecos split``, which asks for a draft of the issues that a plan lacks."""
 
     issue: ItemMention | None = None
     """The plan to split, or None for the item of the thread."""
     wish: CommandText | None = None
-    """Instructions on how the model should revise the open proposal, or make the first one."""
+    """Instructions on how the model should revise the open draft, or make the first one."""
     agent: str = ""
     """The profile whose agent plans. Only the operator may name one."""
     repositories: tuple[CommandText, ...] = ()
@@ -141,7 +141,7 @@ def _does_list_go_on(pair: Sequence[CommandWord]) -> bool:
 
 
 def _find_last_options(words: Sequence[CommandWord]) -> int:
-    """Return the index from which only options follow. Inside a wish, an option is a word like any other."""
+    """Return the index from which only options follow. Inside feedback, an option is a word like any other."""
     first = len(words)
     for start in reversed(range(len(words))):
         has_value = start + 1 < first or words[start].text.lower() in _SPLIT_FLAGS
@@ -220,24 +220,26 @@ def _parse_split(filling: ArgumentParser) -> Split:
     if filling.at == 0 and len(words) > 1 and words[0].text.lower() == "issue":
         filling.at = 1
         if not filling.try_parse_bare_issue():
-            filling.at = 0  # the first word of a wish
+            filling.at = 0  # the first word of feedback
     filling.parse_optional_target()
     command = _parse_split_options(filling, command)
-    wish = words[filling.at : last_options]
-    if len(wish) == 1 and "#" in wish[0].text:
-        raise filling.build_error(MistakeKind.TOO_MANY_ARGUMENTS if filling.at else MistakeKind.BAD_REFERENCE, wish[0])
-    if wish and wish[0].option:
-        suggestion = suggest_similar_word(wish[0].text, _SPLIT_OPTIONS)
-        raise filling.build_error(MistakeKind.UNKNOWN_OPTION, wish[0], suggestion)
-    if wish:
+    feedback = words[filling.at : last_options]
+    if len(feedback) == 1 and "#" in feedback[0].text:
+        raise filling.build_error(
+            MistakeKind.TOO_MANY_ARGUMENTS if filling.at else MistakeKind.BAD_REFERENCE, feedback[0]
+        )
+    if feedback and feedback[0].option:
+        suggestion = suggest_similar_word(feedback[0].text, _SPLIT_OPTIONS)
+        raise filling.build_error(MistakeKind.UNKNOWN_OPTION, feedback[0], suggestion)
+    if feedback:
         end = words[last_options].start if words[last_options:] else filling.line.end
         filling.at = last_options
-        command = _parse_split_options(filling, replace(command, wish=_get_typed_text(filling, wish[0].start, end)))
+        command = _parse_split_options(filling, replace(command, wish=_get_typed_text(filling, feedback[0].start, end)))
     filled = filling.filled
     if filled.issue and filled.target:
         raise filling.build_error(MistakeKind.TOO_MANY_ARGUMENTS, words[-1])
-    if wish and not command.is_plan:  # Only a planner reads a wish.
-        raise filling.build_error(MistakeKind.TOO_MANY_ARGUMENTS, wish[0])
+    if feedback and not command.is_plan:  # Only a planner reads feedback.
+        raise filling.build_error(MistakeKind.TOO_MANY_ARGUMENTS, feedback[0])
     _require_fitting_options(filling, command)
     return replace(command, issue=filled.issue or filled.target)
 
@@ -251,7 +253,17 @@ def _format_split_arguments(command: Split) -> CanonicalWords:
     copy = ("--copy", command.copy.words) if command.copy else ()
     look = "--look" if command.looks_first else None
     every = ("--every", command.every.value) if command.every else ()
-    return (*issue, *format_remark_argument(command.wish), *repositories, no_plan, *script, *copy, look, *every, *agent)
+    return (
+        *issue,
+        *format_feedback_argument(command.wish),
+        *repositories,
+        no_plan,
+        *script,
+        *copy,
+        look,
+        *every,
+        *agent,
+    )
 
 
 SPLIT_SPEC = CommandSpec(
@@ -393,7 +405,7 @@ COMMAND_SPECS = (
         acting=True,
         slots=(ArgumentSlot.DRAFT, ArgumentSlot.REASON),
         build=lambda filled: Reject(filled.draft, filled.reason),
-        words=lambda command: (command.draft, *format_remark_argument(command.reason)),
+        words=lambda command: (command.draft, *format_feedback_argument(command.reason)),
         usage="/ecos reject [<draft>] [<reason>]",
         examples=("/ecos reject", "/ecos reject 1f0c7a2e the second item is not done"),
     ),

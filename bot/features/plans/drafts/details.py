@@ -76,7 +76,7 @@ class QuotationErased(FeatureDetail):
 
 
 @kind("proposal-seen")
-class ProposalSeen(FeatureDetail):
+class DraftCommentSeen(FeatureDetail):
     """What the comment that proposes ``draft`` shows on GitHub at the moment when somebody approves the draft."""
 
     draft: DraftId
@@ -104,7 +104,7 @@ class ProposalSeen(FeatureDetail):
 
 
 class CommentTimes(Record):
-    """When a proposal's comment has changed, by GitHub's clock."""
+    """When a draft's comment has changed, by GitHub's clock."""
 
     updated_at: Instant
     since: Instant
@@ -114,8 +114,8 @@ class CommentTimes(Record):
 
 
 @kind("proposal-noted")
-class ProposalNoted(WriteOutcomeDetail):
-    """The detail of a receipt which records that ecos wrote a note into a proposal at GitHub's time ``at``."""
+class DraftCommentNoted(WriteOutcomeDetail):
+    """The detail of a receipt which records that ecos wrote a note into a draft at GitHub's time ``at``."""
 
     before: CommentTimes
     at: Instant
@@ -127,8 +127,8 @@ class ProposalNoted(WriteOutcomeDetail):
 
 
 @kind("proposal-edit-overwritten")
-class ProposalEditOverwritten(FeatureDetail):
-    """Records that ecos overwrote the person's edit of a proposal when it wrote a note."""
+class DraftCommentEditOverwritten(FeatureDetail):
+    """Records that ecos overwrote the person's edit of a draft when it wrote a note."""
 
 
 class SectionEnd(StrEnum):

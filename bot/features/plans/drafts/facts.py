@@ -32,9 +32,9 @@ from bot.record.log_text import LogFormatter, format_provenance
 from bot.record.text import Place, Span
 from bot.state import graph
 from bot.state.feature_tables.approvals import DescriptionEdit
+from bot.state.feature_tables.plan_feedback import WISHES, PlanFeedbackStage, list_plan_feedback
 from bot.state.feature_tables.plans import withdraw_passages_of_draft
 from bot.state.feature_tables.sessions import SESSIONS
-from bot.state.feature_tables.wishes import WISHES, WishStage, list_wishes
 from bot.state.fold.erasing import convert_origin_to_place
 from bot.state.model import State
 from bot.state.pending import DueErasure
@@ -109,7 +109,7 @@ class DraftAsked(Fact):
     wish: Span | str = ""
     """What the person asks of a split: a span of a comment, or the words typed on the terminal."""
     revises: DraftId | None = None
-    """The proposal that the wish is about. It stays open until this draft is proposed."""
+    """The proposal that the feedback is about. It stays open until this draft is proposed."""
     agent: str = ""
     """The profile that the operator chose as the planner of a split, or ``none``. It is empty for the usual planner."""
     repositories: tuple[Span | str, ...] = ()
@@ -219,7 +219,7 @@ class DraftTextRecorded(Fact):
     dropped: int = 0
     trouble: str | None = None
     by: Provenance | None = None
-    """The person who made this text by editing the proposal, if anybody did."""
+    """The person who made this text by editing the draft, if anybody did."""
     at: Instant = Instant(0)
     """The time of that edit. Only reactions after it count."""
     fault: CrewFault | None = None
@@ -286,7 +286,7 @@ class DraftEnded(Fact):
         mark_sources_handled(
             branch, draft, index, still_pending=self.ending in (DraftEndReason.REPLACED, DraftEndReason.STALE)
         )
-        _end_proposed_wishes(branch, draft, self, index)
+        _end_proposed_plan_feedback(branch, draft, self, index)
         if draft.quotes:
             schedule_notes_erasure(branch, self.draft, make_notes_place(self.draft, draft.item), index)
             if draft.comment is not None:  # the webhooks of edits contain the notes too
@@ -389,19 +389,19 @@ def record_seen_marks(branch: State, item: IssueId, changes: tuple[StatusMark, .
         SEEN_MASTERS.drop(branch, item, index)
 
 
-def _end_proposed_wishes(branch: State, draft: Draft, fact: DraftEnded, index: Index) -> None:
+def _end_proposed_plan_feedback(branch: State, draft: Draft, fact: DraftEnded, index: Index) -> None:
     """End the wishes whose new issues were in ``draft``, unless a revision carries them on."""
-    wishes = list_wishes(draft.item, branch)
+    plan_feedback = list_plan_feedback(draft.item, branch)
     is_revised = fact.ending is DraftEndReason.REPLACED and find_revision(fact.draft, branch)
-    if not wishes or draft.purpose is not DraftPurpose.SPLIT or is_revised:
+    if not plan_feedback or draft.purpose is not DraftPurpose.SPLIT or is_revised:
         return
     is_rejected = fact.ending is DraftEndReason.REJECTED and fact.provenance is not None
-    stage = WishStage.REJECTED if is_rejected else WishStage.UNANSWERED
+    stage = PlanFeedbackStage.REJECTED if is_rejected else PlanFeedbackStage.UNANSWERED
     updated = (
-        replace(wish, stage=stage)
-        if wish.stage is WishStage.PROPOSED and (draft.body or wish.draft == fact.draft)
-        else wish
-        for wish in wishes
+        replace(feedback, stage=stage)
+        if feedback.stage is PlanFeedbackStage.PROPOSED and (draft.body or feedback.draft == fact.draft)
+        else feedback
+        for feedback in plan_feedback
     )
     WISHES.put(branch, draft.item, tuple(updated), index)
 

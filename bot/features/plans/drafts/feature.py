@@ -1,12 +1,12 @@
 """Declares the commands, tables, rules, writes and workers that the drafts feature adds to the core."""
 
-from bot.features.plans.drafts import proposal_editing, proposal_notes
+from bot.features.plans.drafts import comment_editing, comment_notes
 from bot.features.plans.drafts.commands import COMMAND_SPECS
 from bot.features.plans.drafts.draft_history import TRACE
 from bot.features.plans.drafts.events import EVENTS
 from bot.features.plans.drafts.facts import JUDGING_TIMES
 from bot.features.plans.drafts.folds import RECEIPTS
-from bot.features.plans.drafts.follow_up_rules import close_ended_proposals, refresh_affected_sections
+from bot.features.plans.drafts.follow_up_rules import close_ended_draft_comments, refresh_affected_sections
 from bot.features.plans.drafts.handlers import COMMAND_HANDLERS
 from bot.features.plans.drafts.judging import rules as judging_rules
 from bot.features.plans.drafts.judging.worker import SuggestionJudge
@@ -16,8 +16,8 @@ from bot.features.plans.drafts.rule import decide_draft_inbound
 from bot.features.plans.drafts.section_undo import REVERSALS
 from bot.features.plans.drafts.table import HANDLED_SESSIONS, OPEN_DRAFTS, SECTION_TABLES, SEEN_MASTERS
 from bot.features.plans.drafts.texts import explain_drafts
+from bot.features.plans.drafts.watchers.comment_watcher import ProposalWatcher
 from bot.features.plans.drafts.watchers.master_watcher import MasterWatcher
-from bot.features.plans.drafts.watchers.proposal_watcher import ProposalWatcher
 from bot.features.plans.drafts.watchers.section_updater import SectionUpdater
 from bot.features.plans.drafts.watchers.session_watcher import SessionWatcher
 from bot.features.plans.drafts.write import MAINTAINED_ASPECTS, WRITES
@@ -48,11 +48,11 @@ FEATURE = Feature(
         decide_draft_inbound,
         crew_budgets.decide_cost_booking,
         judging_rules.decide_judging,
-        proposal_editing.decide_submitted_edit,
-        proposal_notes.decide_due_note,
+        comment_editing.decide_submitted_edit,
+        comment_notes.decide_due_note,
     ),
-    final_rules=(refresh_affected_sections, close_ended_proposals),
-    decision_inputs=(NEEDS, earlier_answer.NEEDS, proposal_editing.NEEDS, judging_rules.NEEDS),
+    final_rules=(refresh_affected_sections, close_ended_draft_comments),
+    decision_inputs=(NEEDS, earlier_answer.NEEDS, comment_editing.NEEDS, judging_rules.NEEDS),
     workers=(
         draft_runner.DraftRunner,
         theory_runner.TheoryRunner,

@@ -72,13 +72,13 @@ def _forget_last_written_text(branch: State, item: IssueId, aspect: Aspect) -> N
 def _list_other_cited_repos(draft: Draft) -> tuple[RepoId, ...]:
     """List the repositories, other than the draft's own, whose items ``draft`` cites.
 
-    Names that a person added by editing the proposal are not included.
+    Names that a person added by editing the draft are not included.
     """
     return tuple(sorted({cited.item.repo for cited in draft.cites} - {draft.item.repo}))
 
 
-def _record_proposal_comment(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
-    """Record in which comment a proposal was posted, so that reactions and edits are looked for there.
+def _record_draft_comment(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
+    """Record in which comment a draft was posted, so that reactions and edits are looked for there.
 
     No decision depends on this change.
     """
@@ -91,4 +91,4 @@ def _record_proposal_comment(branch: State, pending: PendingAction, done: Done, 
             OPEN_DRAFTS.put(branch, message.draft, posted_draft, index=None)
 
 
-RECEIPTS = (ReceiptHandler(Reply, _record_proposal_comment),)
+RECEIPTS = (ReceiptHandler(Reply, _record_draft_comment),)

@@ -7,9 +7,9 @@ from collections.abc import Iterator
 from operator import itemgetter
 
 from bot.basics.vocabulary import DraftId, IssueId, TextId
+from bot.features.plans.drafts.comment_closing import CloseDraftComment
 from bot.features.plans.drafts.details import SECTION_ASPECTS, SectionEnd, SectionEnded
 from bot.features.plans.drafts.handlers import is_draft_stale
-from bot.features.plans.drafts.proposal_closing import CloseProposal
 from bot.features.plans.drafts.purposes import get_purpose_definition
 from bot.features.plans.drafts.table import OPEN_DRAFTS, SECTION_TABLES, Draft, find_successor, get_seen_marks
 from bot.orchestrator.inputs.changes import DecisionChanges
@@ -41,10 +41,10 @@ def refresh_affected_sections(inbound: Inbound, before: Situation, changes: Deci
             yield RefreshItemAspect(item, SECTION_ASPECTS[purpose])
 
 
-def close_ended_proposals(inbound: Inbound, before: Situation, changes: DecisionChanges) -> Iterator[Action]:
+def close_ended_draft_comments(inbound: Inbound, before: Situation, changes: DecisionChanges) -> Iterator[Action]:
     """Yield an action that closes or deletes the proposal comment of each draft that has just ended.
 
-    The proposal is deleted if it may show an erased note, or if its content will be proposed anew.
+    The draft is deleted if it may show an erased note, or if its content will be proposed anew.
     """
     after = changes.after
     for draft_id in sorted(OPEN_DRAFTS.find_changed_keys(before.known, after)):
@@ -64,9 +64,9 @@ def close_ended_proposals(inbound: Inbound, before: Situation, changes: Decision
             yield WithdrawOwnComment(ended_draft.item, ended_draft.comment)
         elif current_item is not None:
             was_approved = _was_approved(draft_id, ended_draft, after)
-            proposal = ended_draft.comment if current_item == ended_draft.item else None
+            draft = ended_draft.comment if current_item == ended_draft.item else None
             successor = None if was_approved else find_successor(draft_id, after)
-            yield CloseProposal(current_item, draft_id, ended_draft.purpose, was_approved, proposal, successor)
+            yield CloseDraftComment(current_item, draft_id, ended_draft.purpose, was_approved, draft, successor)
 
 
 def _was_approved(draft_id: DraftId, ended_draft: Draft, state: State) -> bool:

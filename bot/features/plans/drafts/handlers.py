@@ -14,7 +14,7 @@ from bot.commands.times import find_start_of_day
 from bot.features.plans.drafts import needs, new_links, stamps
 from bot.features.plans.drafts.approved import DraftApproved
 from bot.features.plans.drafts.commands import Approve, Docs, Drafts, Reject, Research
-from bot.features.plans.drafts.details import LINK_THEORY_ASPECT, ProposalSeen, QuotationErased
+from bot.features.plans.drafts.details import LINK_THEORY_ASPECT, DraftCommentSeen, QuotationErased
 from bot.features.plans.drafts.facts import (
     AutoUpdateStarted,
     AutoUpdateStopped,
@@ -53,7 +53,7 @@ from bot.orchestrator.inputs.command_answer import (
 from bot.orchestrator.inputs.quoted_input import TERMINAL_LINE_ID
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import RefreshItemAspect
-from bot.record.draft import PROPOSAL_EXPIRY, DraftPurpose, RepeatPeriod
+from bot.record.draft import DRAFT_EXPIRY, DraftPurpose, RepeatPeriod
 from bot.record.fact import Fact
 from bot.record.link import Provenance
 from bot.record.link_facts import LinkAddedByCommand
@@ -84,19 +84,19 @@ def make_draft_id(cause: str, item: IssueId) -> DraftId:
 
 def _handle_research(command: Research, speaker: Speaker, situation: Situation) -> CommandAnswer:
     """Handle `/ecos research` by requesting a draft of a bibliography."""
-    domain = locate_remark(command.domain, speaker)
+    domain = locate_feedback(command.domain, speaker)
     return handle_docs(Docs(DraftPurpose.BIBLIOGRAPHY, command.issue), speaker, situation, domain=domain)
 
 
-def locate_remark(remark: CommandText | None, speaker: Speaker) -> Span | str:
+def locate_feedback(feedback: CommandText | None, speaker: Speaker) -> Span | str:
     """Return the span of a command's free text in its comment, or the text itself if it is from no comment.
 
     A span is stored instead of the words, so that they are erased with the comment.
     """
-    if remark is None:
+    if feedback is None:
         return speaker.remark or ""
     is_stored = speaker.origin and speaker.text != TERMINAL_LINE_ID
-    return Span(speaker.text, remark.start, remark.end) if is_stored else remark.words
+    return Span(speaker.text, feedback.start, feedback.end) if is_stored else feedback.words
 
 
 def handle_docs(
@@ -105,7 +105,7 @@ def handle_docs(
     situation: Situation,
     domain: Span | str = "",
     *,
-    wish: Span | str = "",
+    feedback: Span | str = "",
     repositories: tuple[Span | str, ...] = (),
     is_plan: bool = True,
     script: str = "",
@@ -167,7 +167,7 @@ def handle_docs(
         auto=command.auto,
         since=find_start_of_day(command.since, speaker.at) if command.since else Instant(0),
         domain=domain,
-        wish=wish,
+        wish=feedback,
         agent=command.agent,
         repositories=repositories,
         is_plan=is_plan,
@@ -236,7 +236,7 @@ def _handle_approve(command: Approve, speaker: Speaker, situation: Situation) ->
     if speaker.was_answered:
         return _end_superseded_drafts([draft_id], speaker, situation)
     draft = OPEN_DRAFTS.of(situation.known)[draft_id]
-    if speaker.late and speaker.at > max(draft.at, draft.shown_at) + PROPOSAL_EXPIRY:
+    if speaker.late and speaker.at > max(draft.at, draft.shown_at) + DRAFT_EXPIRY:
         return CommandAnswer(LateCommandSkipped(LateCommandSkipReason.EXPIRED, "approve"))
     if speaker.shown not in (None, draft.body):
         return CommandAnswer(MistakeNoted(MistakeKind.DRAFT_EDITED_SINCE, suggestion=draft_id))
@@ -297,9 +297,9 @@ def decide_approval(
     assert draft.body is not None, "only what is drafted is judged"
     if is_draft_stale(draft_id, situation):
         return (DraftEnded(draft_id, DraftEndReason.STALE, by),), DraftEndReason.STALE
-    proposals = situation.observed.details.get_all(ProposalSeen)
-    seen = next((proposal for proposal in proposals if proposal.draft == draft_id), ProposalSeen(draft_id))
-    mistake = _check_proposal_showed_draft(seen, at, situation, names_version=names_version)
+    drafts = situation.observed.details.get_all(DraftCommentSeen)
+    seen = next((proposal for proposal in drafts if proposal.draft == draft_id), DraftCommentSeen(draft_id))
+    mistake = _check_comment_showed_draft(seen, at, situation, names_version=names_version)
     if mistake is not None:
         return mistake
     approved = DraftApproved(draft_id, seen.trimmed or draft.body, by, at, together, seen.engine)
@@ -311,7 +311,7 @@ def decide_approval(
     return effect_result if isinstance(effect_result, Message) else ((approved, *effect_result), None)
 
 
-def _list_passage_facts(plan: IssueId, seen: ProposalSeen, state: State) -> Iterator[Fact]:
+def _list_passage_facts(plan: IssueId, seen: DraftCommentSeen, state: State) -> Iterator[Fact]:
     """Yield the facts that give ``plan`` the gaps of an approved comparison, and the work of its passages."""
     if seen.gaps is not None and seen.gaps != list_gaps(plan, state):
         yield GapsChanged(plan, state.items[plan].body, seen.gaps)
@@ -319,14 +319,14 @@ def _list_passage_facts(plan: IssueId, seen: ProposalSeen, state: State) -> Iter
         yield PassagesAnswered(plan, seen.answers)
 
 
-def _check_proposal_showed_draft(
-    seen: ProposalSeen, approved_at: Instant, situation: Situation, *, names_version: bool
+def _check_comment_showed_draft(
+    seen: DraftCommentSeen, approved_at: Instant, situation: Situation, *, names_version: bool
 ) -> MistakeNoted | None:
     """Return the mistake that makes an approval invalid, or None if it is valid.
 
-    An approval applies only to what the proposal showed at ``approved_at``. GitHub's times are whole seconds,
+    An approval applies only to what the draft showed at ``approved_at``. GitHub's times are whole seconds,
     so within one second the order of an edit and an approval is unknown. An approval that names the current
-    version needs no clock, but only a proposal that is posted.
+    version needs no clock, but only a draft that is posted.
     """
     draft_id = seen.draft
     if seen.text is None or seen.text != OPEN_DRAFTS.of(situation.known)[draft_id].body:

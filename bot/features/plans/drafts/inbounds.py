@@ -66,7 +66,7 @@ class CrewReported(CrewOutputInbound):
     closes_plan: bool = False
     """Whether a split found no work in a master issue that was opened only for it."""
     issue_count: int = 0
-    """The number of issues of a split that is refused because one proposal cannot hold them."""
+    """The number of issues of a split that is refused because one draft cannot hold them."""
     choice_problem: str = ""
     """Why the repositories of a split could not be chosen, as the macro ``choice_refused`` names it.
 
@@ -97,7 +97,7 @@ class DraftLapsed(FeatureInbound):
 
 
 @kind("proposal-found-closed")
-class ProposalFoundClosed(FeatureInbound):
+class DraftCommentFoundClosed(FeatureInbound):
     """Reports that a proposal on GitHub says that its draft has ended, although the log does not, as after a
     restore.
     """
@@ -121,7 +121,7 @@ class SectionDue(FeatureInbound):
 
 @kind("draft-judged")
 class DraftJudged(FeatureInbound):
-    """Reports that somebody reacted to a proposal with 👍 or 👎. It is found by polling, since reactions send
+    """Reports that somebody reacted to a draft with 👍 or 👎. It is found by polling, since reactions send
     no webhook.
     """
 
@@ -207,7 +207,7 @@ InboundAboutDraft = (
     | DraftLapsed
     | DraftOutdated
     | BibliographyPapersChecked
-    | ProposalFoundClosed
+    | DraftCommentFoundClosed
 )
 """The inbounds that concern one existing draft."""
 DraftInbound = InboundAboutDraft | SectionDue | SessionNotesDue | MastersSeen

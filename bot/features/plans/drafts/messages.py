@@ -1,4 +1,4 @@
-"""Defines the messages about drafts. ``texts.py`` and ``settled_texts.py`` render all but ``WishNeedsModel``."""
+"""The messages about drafts. ``texts.py`` and ``settled_texts.py`` render all but ``PlanFeedbackNeedsModel``."""
 
 from typing import ClassVar
 
@@ -40,7 +40,7 @@ class DraftFailed(Message):
     """The reason why there is no draft."""
     purpose: DraftPurpose = DraftPurpose.LINK_THEORY
     issue_count: int = 0
-    """The number of issues of a split that is refused because one proposal cannot hold them."""
+    """The number of issues of a split that is refused because one draft cannot hold them."""
     choice_problem: str = ""
     """Why the repositories of a split could not be chosen, as the macro ``choice_refused`` names it.
 
@@ -135,7 +135,7 @@ class AutoUpdateRefused(Message):
 
 @kind("no-bibliography")
 class NoBibliography(Message):
-    """Says why a check of references led to no proposal."""
+    """Says why a check of references led to no draft."""
 
     outcome: BibliographyCheckOutcome
 
@@ -149,14 +149,14 @@ class NoSessionNotes(Message):
 
 
 @kind("split-wish-needs-model")
-class WishNeedsModel(Message):
-    """Says that no model could read the words after `/ecos split`. An open proposal stays."""
+class PlanFeedbackNeedsModel(Message):
+    """Says that no model could read the words after `/ecos split`. An open draft stays."""
 
     failed: ClassVar[bool] = True
 
 
 @kind("together-needs-split")
 class TogetherNeedsSplit(Message):
-    """Says that only the approval of a split can choose a joint run."""
+    """Says that only the approval of a split can choose a shared run."""
 
     failed: ClassVar[bool] = True

@@ -6,19 +6,19 @@ from contextlib import suppress
 from bot.basics.errors import Outage
 from bot.basics.record import replace
 from bot.basics.vocabulary import FOREVER, DraftId, InstallationId, IssueId, RepoId
-from bot.features.plans.drafts import new_links, proposal_check, proposal_notes, stamps
+from bot.features.plans.drafts import comment_check, comment_notes, new_links, stamps
 from bot.features.plans.drafts.commands import Approve, Docs, Drafts, Reject, Research, Split
 from bot.features.plans.drafts.details import (
     SECTION_ASPECTS,
+    DraftCommentEditOverwritten,
+    DraftCommentSeen,
     DraftEditedByPerson,
-    ProposalEditOverwritten,
-    ProposalSeen,
     QuotationErased,
 )
 from bot.features.plans.drafts.inbounds import CrewReported, DraftInbound, DraftJudged, DraftOutdated, SectionDue
-from bot.features.plans.drafts.posted_proposals import (
+from bot.features.plans.drafts.posted_comments import (
     fetch_posted_comment_id,
-    find_proposal_in_outbox,
+    find_draft_comment_in_outbox,
     postpone_edit_until_receipt,
 )
 from bot.features.plans.drafts.section import place_section
@@ -171,9 +171,9 @@ async def _gather_details(
     details: list[FeatureDetail] = []
     texts: list[Text] = []
     for draft_id in list_drafts_being_approved(asked):
-        seen = await _inspect_proposal(draft_id, asked, asking)
-        proposal_details, trimmed_texts = await _read_comparison(seen, asked, asking)
-        details += proposal_details
+        seen = await _inspect_draft_comment(draft_id, asked, asking)
+        draft_comment_details, trimmed_texts = await _read_comparison(seen, asked, asking)
+        details += draft_comment_details
         texts += trimmed_texts
         details += await _check_quotations(asking, draft_id, asked.state)
     if isinstance(asked.inbound, DraftOutdated):
@@ -215,20 +215,20 @@ def list_drafts_being_approved(asked: GatherRequest) -> dict[DraftId, None]:
     return draft_ids
 
 
-async def _inspect_proposal(draft_id: DraftId, asked: GatherRequest, asking: GatherSources) -> ProposalSeen:
+async def _inspect_draft_comment(draft_id: DraftId, asked: GatherRequest, asking: GatherSources) -> DraftCommentSeen:
     """Fetch the comment that proposes a draft, and return what it shows.
 
-    A proposal that is not posted yet can only be approved later.
+    A draft that is not posted yet can only be approved later.
     """
     state = asked.state
     draft = OPEN_DRAFTS.of(state).get(draft_id)
     if draft is None or draft.body is None:
-        return ProposalSeen(draft_id)
+        return DraftCommentSeen(draft_id)
     draft_body = draft.body
-    if draft.comment is None and (action_id := find_proposal_in_outbox(draft_id, state)):
+    if draft.comment is None and (action_id := find_draft_comment_in_outbox(draft_id, state)):
         comment_id = await fetch_posted_comment_id(action_id, asked, asking)
         if comment_id is None:
-            return ProposalSeen(draft_id, draft.body, FOREVER)
+            return DraftCommentSeen(draft_id, draft.body, FOREVER)
         draft = replace(draft, comment=comment_id)
     item = state.items.get(draft.item)
     issue_body_id = item.body if item is not None else None
@@ -239,18 +239,18 @@ async def _inspect_proposal(draft_id: DraftId, asked: GatherRequest, asking: Gat
     }
     texts = tuple(filter(None, (draft.body, issue_body_id, *other_sections.values())))
     contents = (await asking.read_texts(TextRequest(texts, (), build_grammar_settings()))).contents
-    comment = await _fetch_proposal_comment(asking, draft, state, asked.own)
+    comment = await _fetch_draft_comment(asking, draft, state, asked.own)
     if comment is not None:
-        times = proposal_notes.compute_comment_times(comment, draft_id, state)
+        times = comment_notes.compute_comment_times(comment, draft_id, state)
         comment = replace(comment, since=times.since, edited=times.edited)
     body = contents.get(issue_body_id, "") if issue_body_id is not None else ""
     for aspect, text in other_sections.items():
         with suppress(SectionPlacementError):  # then that section is not in the body either
             body = place_section(body, aspect, contents.get(text))
-    return proposal_check.compare_proposal_with_draft(draft_id, draft, contents.get(draft_body), body, comment)
+    return comment_check.compare_comment_with_draft(draft_id, draft, contents.get(draft_body), body, comment)
 
 
-async def _read_comparison(seen: ProposalSeen, asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
+async def _read_comparison(seen: DraftCommentSeen, asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
     """Add to ``seen`` what the approval of a comparison links, which gaps it leaves, and the section that it writes."""
     state = asked.state
     draft = OPEN_DRAFTS.of(state).get(seen.draft)
@@ -268,7 +268,7 @@ async def _read_comparison(seen: ProposalSeen, asked: GatherRequest, asking: Gat
     if approved is None:
         return (seen, QuotationErased(seen.draft)), ()
     seen = replace(seen, listed_items=listed_items, gaps=approved.gaps, answers=approved.answers)
-    if proposal_check.is_same_text(approved.section, shown_text):
+    if comment_check.is_same_text(approved.section, shown_text):
         return (seen,), ()
     trimmed = make_salted_text(approved.section, asked.salt(), Place(plan.id.repo, plan.id.number))
     return (replace(seen, trimmed=trimmed.id, engine=approved.engine),), (trimmed,)
@@ -279,7 +279,7 @@ async def _read_edited_draft(
 ) -> GatheredDetails:
     """Return the details and the new text of a draft whose proposal a person has edited.
 
-    Return a ``ProposalSeen`` with the flaw if that text cannot be used, and nothing if the draft did not change.
+    Return a ``DraftCommentSeen`` with the flaw if that text cannot be used, and nothing if the draft did not change.
     """
     if not isinstance(inbound, CommentWritten) or not inbound.edited or inbound.source.sender.bot:
         return (), ()
@@ -292,26 +292,26 @@ async def _read_edited_draft(
     lookup = await asking.read_texts(
         TextRequest(tuple(filter(None, (comment.body, draft.body))), (), build_grammar_settings())
     )
-    edited_text = proposal_check.extract_draft_text(lookup.contents.get(comment.body))
+    edited_text = comment_check.extract_draft_text(lookup.contents.get(comment.body))
     old_text = lookup.contents.get(draft.body) if draft.body is not None else None
-    if edited_text is None or proposal_check.is_same_text(edited_text, old_text):
+    if edited_text is None or comment_check.is_same_text(edited_text, old_text):
         return (), ()
-    current_comment = await _fetch_proposal_comment(asking, draft, state, inbound.source.installation)
-    is_superseded = proposal_check.is_edit_superseded(comment, edited_text, current_comment)
-    if is_superseded and proposal_notes.find_pending_note(draft_id, state):
+    current_comment = await _fetch_draft_comment(asking, draft, state, inbound.source.installation)
+    is_superseded = comment_check.is_edit_superseded(comment, edited_text, current_comment)
+    if is_superseded and comment_notes.find_pending_note(draft_id, state):
         raise Outage("a note that may have overwritten the edit is not yet recorded as written")
-    if is_superseded and not proposal_notes.was_overwritten_by_note(comment.updated_at, current_comment, draft):
+    if is_superseded and not comment_notes.was_overwritten_by_note(comment.updated_at, current_comment, draft):
         return (), ()
-    flaw = proposal_check.find_text_flaw(edited_text)
+    flaw = comment_check.find_text_flaw(edited_text)
     if flaw is not None:
-        return (ProposalSeen(draft_id, flaw=flaw),), ()
+        return (DraftCommentSeen(draft_id, flaw=flaw),), ()
     place = make_notes_place(draft_id, item) if draft.quotes else Place(item.repo, item.number)
     text = make_salted_text(edited_text, salt(), place)
-    overwritten = (ProposalEditOverwritten(),) if is_superseded else ()
+    overwritten = (DraftCommentEditOverwritten(),) if is_superseded else ()
     return (DraftEditedByPerson(text.id), *overwritten), (text,)
 
 
-async def _fetch_proposal_comment(
+async def _fetch_draft_comment(
     asking: GatherSources, draft: Draft, state: State, own_installation: InstallationId | None
 ) -> CurrentComment | None:
     """Fetch the comment that proposes ``draft``, as it is on GitHub now."""

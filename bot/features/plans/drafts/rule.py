@@ -6,7 +6,8 @@ from copy import replace
 from bot.basics.vocabulary import OPERATOR, OPERATOR_LOGIN, IssueId, Permission
 from bot.features.plans.drafts import handlers
 from bot.features.plans.drafts.approved import DraftApproved
-from bot.features.plans.drafts.details import Cited, DraftEditedByPerson, ProposalEditOverwritten, ProposalSeen
+from bot.features.plans.drafts.comment_editing import EditDraftComment
+from bot.features.plans.drafts.details import Cited, DraftCommentEditOverwritten, DraftCommentSeen, DraftEditedByPerson
 from bot.features.plans.drafts.facts import (
     AutoUpdateStopped,
     CrewAnswered,
@@ -21,13 +22,13 @@ from bot.features.plans.drafts.facts import (
 from bot.features.plans.drafts.inbounds import (
     CrewReported,
     CrewStepped,
+    DraftCommentFoundClosed,
     DraftJudged,
     DraftLapsed,
     DraftOutdated,
     InboundAboutDraft,
     MastersSeen,
     NotesRead,
-    ProposalFoundClosed,
     SectionDue,
     SessionNotesDue,
 )
@@ -38,9 +39,8 @@ from bot.features.plans.drafts.messages import (
     DraftSettled,
     NoBibliography,
     NoSessionNotes,
-    WishNeedsModel,
+    PlanFeedbackNeedsModel,
 )
-from bot.features.plans.drafts.proposal_editing import EditProposal
 from bot.features.plans.drafts.session_quotes import list_sessions_awaiting_draft
 from bot.features.plans.drafts.table import (
     OPEN_DRAFTS,
@@ -68,9 +68,9 @@ from bot.record.leaving import LeaveThreadRequested
 from bot.record.link import Provenance
 from bot.record.message import Message, MistakeNoted
 from bot.state.feature_tables.claims import ClaimHolder
+from bot.state.feature_tables.plan_feedback import PlanFeedbackNoted, PlanFeedbackStage, find_plan_feedback_of_draft
 from bot.state.feature_tables.sessions import SESSIONS
 from bot.state.feature_tables.silence import get_silence_end
-from bot.state.feature_tables.wishes import WishNoted, WishStage, find_wish_of_draft
 
 
 def decide_draft_inbound(inbound: Inbound, situation: Situation) -> Decision:
@@ -78,7 +78,7 @@ def decide_draft_inbound(inbound: Inbound, situation: Situation) -> Decision:
     changes nothing.
     """
     if isinstance(inbound, CommentWritten):
-        return _decide_proposal_edit(inbound, situation) if inbound.edited else EMPTY_DECISION
+        return _decide_draft_comment_edit(inbound, situation) if inbound.edited else EMPTY_DECISION
     if isinstance(inbound, InboundAboutDraft):
         draft = OPEN_DRAFTS.of(situation.known).get(inbound.draft)
         return EMPTY_DECISION if draft is None else _decide_without_repeating_answer(inbound, draft, situation)
@@ -98,7 +98,7 @@ def decide_draft_inbound(inbound: Inbound, situation: Situation) -> Decision:
 def _decide_without_repeating_answer(inbound: InboundAboutDraft, draft: Draft, situation: Situation) -> Decision:
     """Decide on an inbound about ``draft``, given that its command may have been answered before a restore.
 
-    After a restore, only a proposal that nobody has judged is made again. The old one is deleted, unless it
+    After a restore, only a draft that nobody has judged is made again. The old one is deleted, unless it
     was edited.
     """
     earlier_answer = situation.observed.details.get(AnsweredBefore)
@@ -131,14 +131,14 @@ def _decide_for_open_draft(inbound: InboundAboutDraft, draft: Draft, situation: 
             return EMPTY_DECISION if draft.body is None else _decide_reaction(inbound, situation)
         case DraftLapsed(draft_id):
             return Decision((DraftEnded(draft_id, DraftEndReason.EXPIRED),))
-        case ProposalFoundClosed(draft_id):
+        case DraftCommentFoundClosed(draft_id):
             return Decision((DraftEnded(draft_id, DraftEndReason.REPLACED),))
 
 
 def _list_facts_for_leaving_thread(item: IssueId, situation: Situation) -> Iterator[Fact]:
     """Yield the facts that end the drafts of ``item`` and remove its sections when ecos leaves the thread.
 
-    A section whose proposal a person edited stays, but is no longer updated.
+    A section whose draft a person edited stays, but is no longer updated.
     """
     by = Provenance(OPERATOR, OPERATOR_LOGIN, Permission.ADMIN)
     yield from (
@@ -155,8 +155,8 @@ def _list_facts_for_leaving_thread(item: IssueId, situation: Situation) -> Itera
 def _end_outdated_draft(outdated: DraftOutdated, draft: Draft, situation: Situation) -> Decision:
     """End a draft whose quotations are out of date, and say so in the thread.
 
-    An update about master issues ends silently, unless a person edited it. ``close_ended_proposals`` deletes
-    its proposal.
+    An update about master issues ends silently, unless a person edited it. ``close_ended_draft_comments`` deletes
+    its draft.
     """
     draft_id = outdated.draft
     item = outdated.item
@@ -188,11 +188,13 @@ def _end_draft_without_text(report: CrewReported, draft: Draft, situation: Situa
     item = report.item
     is_empty = report.fault is CrewFault.EMPTY
     ended = Decision((DraftEnded(draft_id, DraftEndReason.EMPTY if is_empty else DraftEndReason.FAILED),))
-    if wish := find_wish_of_draft(item, draft_id, situation.known):
-        is_routed = wish.stage is not WishStage.PLANNING
-        stage = WishStage.UNANSWERED if is_routed else WishStage.FAILED
-        wish = replace(wish, stage=stage, fault=report.fault, flaws=report.flaws, agent=wish.agent or report.agent)
-        ended += Decision((WishNoted(item, wish.key, wish),))
+    if feedback := find_plan_feedback_of_draft(item, draft_id, situation.known):
+        is_routed = feedback.stage is not PlanFeedbackStage.PLANNING
+        stage = PlanFeedbackStage.UNANSWERED if is_routed else PlanFeedbackStage.FAILED
+        feedback = replace(
+            feedback, stage=stage, fault=report.fault, flaws=report.flaws, agent=feedback.agent or report.agent
+        )
+        ended += Decision((PlanFeedbackNoted(item, feedback.key, feedback),))
         if not is_routed:  # The comment that says who gets it instead has the reason.
             return ended
     failed = DraftFailed(
@@ -206,7 +208,7 @@ def _end_draft_without_text(report: CrewReported, draft: Draft, situation: Situa
         agent=report.agent,
     )
     if draft.wish and report.fault is None:
-        return ended + decide_reply(item, WishNeedsModel(), situation)
+        return ended + decide_reply(item, PlanFeedbackNeedsModel(), situation)
     message = DraftSettled(item, draft_id, DraftEndReason.EMPTY, draft.purpose) if is_empty else failed
     return ended if draft.is_master_issue_update else ended + decide_reply(item, message, situation)
 
@@ -320,12 +322,12 @@ def _decide_reaction(judged: DraftJudged, situation: Situation) -> Decision:
 
 
 def _acknowledge_reaction(judged: DraftJudged, situation: Situation) -> Decision:
-    """Return a decision that adds a 🚀 to the proposal, to show that the person's reaction has counted."""
+    """Return a decision that adds a 🚀 to the draft, to show that the person's reaction has counted."""
     comment = OPEN_DRAFTS.of(situation.known)[judged.draft].comment
     return Decision((), (React(judged.item, comment, Reaction.ROCKET),))
 
 
-def _decide_proposal_edit(written: CommentWritten, situation: Situation) -> Decision:
+def _decide_draft_comment_edit(written: CommentWritten, situation: Situation) -> Decision:
     """Make the new text of an edited proposal the draft, if the editor may approve drafts and the text has no flaw."""
     item = written.item.id
     by = written.source.sender
@@ -334,8 +336,8 @@ def _decide_proposal_edit(written: CommentWritten, situation: Situation) -> Deci
     right = situation.get_permission(by.id, item.repo)
     if draft_id is None or not right.is_at_least(handlers.APPROVAL_PERMISSION):
         return EMPTY_DECISION
-    proposals = situation.observed.details.get_all(ProposalSeen)
-    flaws = [proposal.flaw for proposal in proposals if proposal.draft == draft_id and proposal.flaw]
+    drafts = situation.observed.details.get_all(DraftCommentSeen)
+    flaws = [proposal.flaw for proposal in drafts if proposal.draft == draft_id and proposal.flaw]
     if flaws:
         return decide_reply(item, MistakeNoted(flaws[0], suggestion=draft_id), situation)
     if redraft is None:
@@ -350,8 +352,8 @@ def _decide_proposal_edit(written: CommentWritten, situation: Situation) -> Deci
         by=editor,
         at=written.comment.updated_at,
     )
-    if draft.body is not None and ProposalEditOverwritten() in situation.observed.details:
-        return Decision((edited,), (EditProposal(item, draft_id, editor, draft.body, redraft.text),))
+    if draft.body is not None and DraftCommentEditOverwritten() in situation.observed.details:
+        return Decision((edited,), (EditDraftComment(item, draft_id, editor, draft.body, redraft.text),))
     return Decision((edited,))
 
 

@@ -10,7 +10,7 @@ from bot.crews.split.due_steps import SplitRole
 from bot.features.plans.drafts.details import (
     SECTION_ASPECTS,
     Cited,
-    ProposalNoted,
+    DraftCommentNoted,
     QuotedSession,
     SectionEnd,
     SectionEnded,
@@ -53,9 +53,9 @@ class Draft(Record):
     fault: CrewFault | None = None
     """The reason why no crew wrote the draft."""
     shown_at: Instant = Instant(0)
-    """The time at which the proposal was posted."""
+    """The time at which the draft was posted."""
     edited_at: Instant = Instant(0)
-    """The time at which a person edited the proposal, by GitHub's clock."""
+    """The time at which a person edited the draft, by GitHub's clock."""
     sessions: tuple[SessionId, ...] = ()
     """The closed sessions that were waiting for this draft."""
     quotes: tuple[QuotedSession, ...] = ()
@@ -69,12 +69,12 @@ class Draft(Record):
     proposed: Index = Index(0)
     """The index of the log entry that first gave the draft a body."""
     edits: tuple[DescriptionEdit, ...] = ()
-    """The last edit of each person who edited the proposal."""
+    """The last edit of each person who edited the draft."""
     wish: Span | str = ""
     revises: DraftId | None = None
     agent: str = ""
-    note: ProposalNoted | None = None
-    """The last write of a note into the proposal."""
+    note: DraftCommentNoted | None = None
+    """The last write of a note into the draft."""
     repositories: tuple[Span | str, ...] = ()
     is_plan: bool = True
     script: str = ""
@@ -116,14 +116,14 @@ class DraftProgress(Record):
     calls: int
     """The number of calls to the model, including the one that is under way."""
     proposals: int
-    """The number of proposals that the planner has made."""
+    """The number of drafts that the planner has made."""
 
 
 def compute_draft_progress(draft: Draft) -> DraftProgress:
-    proposals = sum(name.partition("-")[0] == SplitRole.PLANNER for name, _ in draft.steps)
+    drafts = sum(name.partition("-")[0] == SplitRole.PLANNER for name, _ in draft.steps)
     if agent_stages := [name for name, _ in draft.steps if name in AGENT_STAGES]:
         stage = DraftStage(agent_stages[-1])
-    elif proposals:
+    elif drafts:
         stage = DraftStage.REVIEWING
     elif not draft.spent.calls:
         stage = DraftStage.STARTING
@@ -131,7 +131,7 @@ def compute_draft_progress(draft: Draft) -> DraftProgress:
         stage = DraftStage.PLANNING
     else:
         stage = DraftStage.MATCHING
-    return DraftProgress(stage, draft.spent.calls, proposals)
+    return DraftProgress(stage, draft.spent.calls, drafts)
 
 
 class ApprovedSection(Record):
@@ -243,12 +243,12 @@ def find_draft_in_comment(item: IssueId, comment: int, state: State) -> DraftId 
 
 
 def is_section_edited_by_person(item: IssueId, purpose: DraftPurpose, state: State) -> bool:
-    """Return whether a person edited or removed the section, or edited its proposal. Then ecos does not
+    """Return whether a person edited or removed the section, or edited its draft. Then ecos does not
     replace the text.
     """
     if purpose not in SECTION_TABLES:
         return False
     last_write = state.written_aspects.get((item, SECTION_ASPECTS[purpose]))
     section = SECTION_TABLES[purpose].of(state).get(item)
-    is_proposal_edited = section is not None and section.engine is DraftAuthorKind.PERSON
-    return is_proposal_edited or (last_write is not None and SectionEnded(SectionEnd.THEIRS) in last_write.details)
+    is_draft_comment_edited = section is not None and section.engine is DraftAuthorKind.PERSON
+    return is_draft_comment_edited or (last_write is not None and SectionEnded(SectionEnd.THEIRS) in last_write.details)

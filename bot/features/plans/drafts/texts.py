@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator, Sequence
 
 from bot.basics.vocabulary import DraftId, IssueId, Language, Visibility
-from bot.crews.proposal import MAX_PROPOSED_ISSUES
+from bot.crews.split_draft import MAX_PROPOSED_ISSUES
 from bot.features.plans.drafts.messages import (
     AgentNeedsTerminal,
     AutoUpdateConfirmed,
@@ -38,7 +38,7 @@ from bot.orchestrator.say.replies import render_message
 from bot.record.draft import MAX_CHOSEN_REPOSITORIES, CrewFault, DraftPurpose
 from bot.text.section import set_section
 from bot.text.templates import Markdown, MessageTemplates
-from bot.work.joint import find_other_joint_plan, runs_together_by_default
+from bot.work.shared_runs import find_other_plan_with_shared_run, runs_together_by_default
 
 TEXTS = MessageTemplates(__file__)
 
@@ -53,7 +53,7 @@ def _render_drafting_confirmed(message: DraftingConfirmed, audience: Audience) -
 
 
 @render_message.register
-def _render_proposal(message: DraftProposed, audience: Audience) -> str:
+def _render_draft_comment(message: DraftProposed, audience: Audience) -> str:
     """Render a proposal: the draft between markers, so that an edit of it can be read back, and how to approve it."""
     draft_id = message.draft
     texts = TEXTS[audience.language]
@@ -79,7 +79,7 @@ def _render_proposal(message: DraftProposed, audience: Audience) -> str:
         why=explain_crew_fault(
             draft.fault,
             language=audience.language,
-            is_practice=audience.state.is_practice,
+            is_sandbox=audience.state.is_practice,
             agent=_read_asked_profile(draft, audience),
             is_split=False,
         ),
@@ -114,22 +114,22 @@ def _describe_run(plan: IssueId, audience: Audience) -> Markdown:
     texts = TEXTS[audience.language]
     if runs_together_by_default(plan, audience.work):
         return texts.runs_together()
-    if other_plan := find_other_joint_plan(plan, audience.work):
+    if other_plan := find_other_plan_with_shared_run(plan, audience.work):
         is_visible = audience.can_see_item(other_plan)
         return texts.runs_with(name=audience.render_item_link(other_plan)) if is_visible else Markdown()
     return texts.runs_apart()
 
 
-def has_checkboxes(proposal: str) -> bool:
-    """Return whether the proposal of a split has anything to approve. Each of its issues and dependencies has
+def has_checkboxes(split_draft: str) -> bool:
+    """Return whether the draft of a split has anything to approve. Each of its issues and dependencies has
     a checkbox.
     """
-    return re.search(r"^ *(?:[-+*]|[0-9]+[.)]) +\[[ xX]\]", proposal, re.MULTILINE) is not None
+    return re.search(r"^ *(?:[-+*]|[0-9]+[.)]) +\[[ xX]\]", split_draft, re.MULTILINE) is not None
 
 
-def can_be_approved(purpose: DraftPurpose, proposal: str) -> bool:
-    """Return whether ``proposal`` has anything to approve. Only a split can have nothing."""
-    return purpose is not DraftPurpose.SPLIT or has_checkboxes(proposal)
+def can_be_approved(purpose: DraftPurpose, split_draft: str) -> bool:
+    """Return whether ``split_draft`` has anything to approve. Only a split can have nothing."""
+    return purpose is not DraftPurpose.SPLIT or has_checkboxes(split_draft)
 
 
 @render_message.register
@@ -143,7 +143,7 @@ def _render_draft_list(message: DraftsShown, audience: Audience) -> str:
             name=audience.render_item_link(draft.item),
             purpose=draft.purpose.value,
             progress=_render_progress(draft, audience),
-            address=_build_proposal_url(draft, audience),
+            address=_build_draft_comment_url(draft, audience),
         )
         for draft_id, draft in _list_drafts_oldest_first(audience)
         if message.item in (None, draft.item) and audience.can_see_item(draft.item)
@@ -156,7 +156,7 @@ def _render_draft_list(message: DraftsShown, audience: Audience) -> str:
     return texts.drafts(rows=rows)
 
 
-def _build_proposal_url(draft: Draft, audience: Audience) -> Markdown:
+def _build_draft_comment_url(draft: Draft, audience: Audience) -> Markdown:
     """Return the URL of the draft's proposal for the terminal. It is empty in a thread, or if nothing is posted yet."""
     if draft.comment is None or audience.where is not None:
         return Markdown("")
@@ -173,8 +173,8 @@ def _render_progress(draft: Draft, audience: Audience) -> Markdown:
     """Say whether ``draft`` awaits a person's decision or is still being written."""
     texts = TEXTS[audience.language]
     if draft.body is not None:
-        proposal = audience.words(draft.body)
-        can_approve = proposal is None or can_be_approved(draft.purpose, proposal)
+        split_draft = audience.words(draft.body)
+        can_approve = split_draft is None or can_be_approved(draft.purpose, split_draft)
         return texts.awaiting() if can_approve else texts.awaiting_rejection()
     activity = describe_activity(draft, audience.language)
     return texts.being_written(steps=len(draft.steps), activity=activity)
@@ -214,7 +214,7 @@ def explain_crew_fault(
     flaws: Sequence[str] = (),
     language: Language = Language.ENGLISH,
     *,
-    is_practice: bool = False,
+    is_sandbox: bool = False,
     agent: str = "",
     is_split: bool = True,
 ) -> Markdown:
@@ -223,7 +223,7 @@ def explain_crew_fault(
     ``agent`` is the profile that was asked, if that is known.
     """
     texts = TEXTS[language]
-    why = texts.why_failed(fault=fault.value, is_practice=is_practice, agent=agent, is_split=is_split)
+    why = texts.why_failed(fault=fault.value, is_practice=is_sandbox, agent=agent, is_split=is_split)
     return texts.with_flaws(why=why, flaws=[texts.flaw_name(flaw=flaw) for flaw in flaws]) if flaws else why
 
 
@@ -247,7 +247,7 @@ def _render_draft_failed(message: DraftFailed, audience: Audience) -> str:
             message.fault,
             message.flaws,
             audience.language,
-            is_practice=audience.state.is_practice,
+            is_sandbox=audience.state.is_practice,
             agent=message.agent,
             is_split=message.purpose is DraftPurpose.SPLIT,
         )

@@ -10,8 +10,8 @@ from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.inputs.visibility import get_link_repos
+from bot.orchestrator.say.adoption_draft import AdoptionScope
 from bot.orchestrator.say.audience import Audience, get_other_end
-from bot.orchestrator.say.proposal import AdoptionScope
 from bot.record.action import BLOCKED_LABEL, Action, RefreshItemAspect
 from bot.record.inbound import Inbound, ItemRefreshSweepDue
 from bot.record.payload import Done

@@ -1,9 +1,9 @@
-"""The texts about native relations: a line of the proposal, and the reply to `/ecos undo`."""
+"""The texts about native relations: a line of the draft, and the reply to `/ecos undo`."""
 
 from bot.basics.vocabulary import Relation
 from bot.features.plans.native.mirror_rules import would_mirror_if_adopted
+from bot.orchestrator.say.adoption_draft import AdoptionScope
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.proposal import AdoptionScope
 from bot.orchestrator.say.wording import render_link_sentence, render_native_relation
 from bot.record.kind import kind
 from bot.record.link import Link
@@ -27,7 +27,7 @@ class MirrorRemoved(Message):
 
 
 def render_mirror_preview(reach: AdoptionScope) -> Markdown | None:
-    """Render the proposal's line on how many sub-issues and dependencies ecos would create, or ``None`` if none."""
+    """Render the draft's line on how many sub-issues and dependencies ecos would create, or ``None`` if none."""
     state = reach.audience.state
     mirrored_links = [link for link in reach.links if would_mirror_if_adopted(link, state)]
     children = {link.source for link in mirrored_links if link.relation is Relation.PART_OF}

@@ -58,22 +58,22 @@ def apply_line_edits(text: str, edits: Iterable[LineEdit]) -> str:
     return "".join(parts)
 
 
-def render_hunk(edit: LineEdit, old_line: str, remark: str) -> str:
-    """Render ``edit`` as a hunk of a diff: a header with the line number and ``remark``, the old line and the
+def render_hunk(edit: LineEdit, old_line: str, note: str) -> str:
+    """Render ``edit`` as a hunk of a diff: a header with the line number and ``note``, the old line and the
     new line.
     """
-    return f"@@ {edit.line} @@ {remark}".rstrip() + f"\n-{old_line}\n+{edit.apply_to(old_line)}"
+    return f"@@ {edit.line} @@ {note}".rstrip() + f"\n-{old_line}\n+{edit.apply_to(old_line)}"
 
 
-def parse_line_edits(proposal: str, text: str) -> list[LineEdit] | None:
-    """Parse the diff in ``proposal`` into edits of ``text``, or return None if it shows any other kind of change.
+def parse_line_edits(draft: str, text: str) -> list[LineEdit] | None:
+    """Parse the diff in ``draft`` into edits of ``text``, or return None if it shows any other kind of change.
 
     A hunk without a ``+`` line changes nothing.
     """
     old_lines = split_lines(text)
     edits = dict[int, LineEdit]()
     line_number = 0
-    for row in _list_diff_rows(proposal):
+    for row in _list_diff_rows(draft):
         if header := _HUNK_HEADER.match(row):
             line_number = int(header[1])
         elif not 0 < line_number <= len(old_lines) or line_number in edits:
@@ -85,10 +85,10 @@ def parse_line_edits(proposal: str, text: str) -> list[LineEdit] | None:
     return [edit for edit in edits.values() if edit.tick or edit.names]
 
 
-def _list_diff_rows(proposal: str) -> Iterator[str]:
-    """Yield the non-empty rows inside the code blocks of ``proposal``."""
+def _list_diff_rows(draft: str) -> Iterator[str]:
+    """Yield the non-empty rows inside the code blocks of ``draft``."""
     is_in_code_block = False
-    for row in map(str.rstrip, split_lines(proposal)):
+    for row in map(str.rstrip, split_lines(draft)):
         if row.startswith("```"):
             is_in_code_block = not is_in_code_block
         elif is_in_code_block and row:

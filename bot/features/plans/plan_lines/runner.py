@@ -11,7 +11,7 @@ from bot.features.plans.drafts.writers.comparison import carry_over_approved
 from bot.features.plans.drafts.writers.draft_runner import DraftRunner
 from bot.features.plans.drafts.writers.draft_writer import NoDraft
 from bot.features.plans.drafts.writers.plan_comparison import render_signature
-from bot.features.plans.plan_lines.proposal import render_lines_proposal
+from bot.features.plans.plan_lines.draft import render_lines_draft
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault, DraftAuthorKind, DraftPurpose
 
@@ -25,7 +25,7 @@ class LinesRunner(DraftRunner):
     def _render_draft(self, draft: Draft, crew_brief: Brief, finished: Finished) -> tuple[str, tuple[IssueId, ...]]:
         signature = render_signature(TEXTS[crew_brief.language], finished)
         audience = self._build_audience(draft.item)
-        proposal = render_lines_proposal(
+        proposal = render_lines_draft(
             crew_brief, _apply_approved_comparison(finished.pairs, crew_brief, audience), signature, audience
         )
         if proposal is None:

@@ -7,8 +7,8 @@ from hashlib import sha256
 
 from bot.basics.record import replace
 from bot.basics.vocabulary import DAY, Duration, Instant, IssueId
+from bot.features.plans.plan_lines.draft import compute_due_ticks
 from bot.features.plans.plan_lines.facts import LINE_EDIT_STATES, EditLines, TicksDue
-from bot.features.plans.plan_lines.proposal import compute_due_ticks
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.texts_to_reread import REREAD_DELIVERY
 from bot.orchestrator.runtime.context import WorkerContext
@@ -111,7 +111,7 @@ class LineWorker(FeatureWorker):
         await self._propose_once(TicksDue(item, snapshot.body, text.id, boxes), item, dedup_key, text)
 
     async def _propose_once(self, inbound: Inbound, item: IssueId, dedup_key: str, *texts: Text) -> None:
-        """Propose ``inbound`` to the log, unless the last proposal for ``item`` had the same ``dedup_key``.
+        """Propose ``inbound`` to the log, unless the last draft for ``item`` had the same ``dedup_key``.
 
         The log drops a duplicate from an earlier term by its cause.
         """

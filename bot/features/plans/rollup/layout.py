@@ -62,15 +62,15 @@ ROLL_UP_OPENINGS = Registry[Callable[[IssueId, Audience], str]]()
 
 
 def render_roll_up(
-    item: IssueId, audience: Audience, last_write: WrittenAspect | None = None, proposal: str | None = None
+    item: IssueId, audience: Audience, last_write: WrittenAspect | None = None, draft: str | None = None
 ) -> str | None:
     """Render the roll-up comment of ``item``, or return ``None`` if there is nothing to show.
 
-    It has the date of ``last_write``, or else today's. ``proposal`` replaces its last line.
+    It has the date of ``last_write``, or else today's. ``draft`` replaces its last line.
     """
     data = RollupData(item, audience)
     if data.is_empty:
-        return proposal
+        return draft
     texts = TEXTS[audience.language]
     changed_at = last_write.at if last_write else audience.now or audience.state.recorded_at
     heading = _render_heading(data, audience, changed_at)
@@ -82,9 +82,9 @@ def render_roll_up(
         *render_revert_notices(item, audience, audience.language),
         _render_master_status(item, audience, texts),
         _render_suggestions_reminder(data, audience, texts),
-        _render_items_with_remarks(texts.in_progress(), data.in_progress, data, audience, texts),
+        _render_items_with_notes(texts.in_progress(), data.in_progress, data, audience, texts),
         _render_blocked_table(data, audience, texts),
-        _render_items_with_remarks(texts.on_hold(), data.on_hold, data, audience, texts),
+        _render_items_with_notes(texts.on_hold(), data.on_hold, data, audience, texts),
         _render_failing_workflows(data, audience, texts),
         _render_cycles(data, audience, texts),
         _render_ready_items(data, audience, texts),
@@ -102,7 +102,7 @@ def render_roll_up(
             for relation, count in data.crowded.items()
         ),
         _render_dependency_graph(data, audience, texts),
-        f"---\n\n{proposal}" if proposal else f"<sub>{texts.foot(indirect=data.indirect)}</sub>",
+        f"---\n\n{draft}" if draft else f"<sub>{texts.foot(indirect=data.indirect)}</sub>",
     )
     openings = [f"{opening}\n\n---" for render in ROLL_UP_OPENINGS.rows if (opening := render(item, audience))]
     is_too_long = openings and sum(map(len, (*openings, *parts))) > MAX_LENGTH
@@ -252,7 +252,7 @@ def _render_blocked_row(blocked_item: BlockedItem, data: RollupData, audience: A
         for blocker in blocked_item.blockers[:MAX_NAMES_PER_ROW]
     ]
     causes = texts.some(names=Markdown(", ").join(names), more=len(blocked_item.blockers) - len(names))
-    item = _render_item(blocked_item.item, audience, MAX_TABLE_TITLE_LENGTH) + _render_remarks(
+    item = _render_item(blocked_item.item, audience, MAX_TABLE_TITLE_LENGTH) + _render_notes(
         blocked_item.item, audience, texts
     )
     item += _render_origin(blocked_item.item, data, texts)
@@ -324,39 +324,39 @@ def _list_successors_within(
     return (successor for successor in sorted(successors(item)) if successor in allowed_items)
 
 
-def _render_items_with_remarks(
+def _render_items_with_notes(
     title: str, items: Sequence[IssueId], data: RollupData, audience: Audience, texts: TemplateMacros
 ) -> str:
     rows = (
-        f"- {_render_item(item, audience)}{_render_remarks(item, audience, texts)}{_render_origin(item, data, texts)}"
+        f"- {_render_item(item, audience)}{_render_notes(item, audience, texts)}{_render_origin(item, data, texts)}"
         for item in items
     )
     return _render_titled_list(title, rows, len(items), texts)
 
 
-def _render_remarks(item: IssueId, audience: Audience, texts: TemplateMacros) -> Markdown:
+def _render_notes(item: IssueId, audience: Audience, texts: TemplateMacros) -> Markdown:
     """Render the end of an item's row: the progress of an inner plan, and the reasons that the row does not
     show yet.
     """
     work = audience.work
-    remarks = list[Markdown]()
+    notes = list[Markdown]()
     if work.find_child_work_items(item) or item in work.masters:
         inner = count_plan(item, work)
         also_open = render_also_open(inner.also_open, audience.language)
-        remarks += [texts.inner(done=inner.done, total=inner.total) + also_open] if inner.total else []
+        notes += [texts.inner(done=inner.done, total=inner.total) + also_open] if inner.total else []
     for reason in work.explain_status(item).reasons:
         if reason.taken is not None:
-            remarks += (
+            notes += (
                 render_who_took_issue(reason.taken, audience.language),
                 *map(audience.render_item_link, reason.items),
             )
         elif reason.why is ReasonKind.OPEN_PULL:
-            remarks.append(render_status(WorkStatus.IN_REVIEW, audience.language))
+            notes.append(render_status(WorkStatus.IN_REVIEW, audience.language))
         elif reason.why is ReasonKind.ORDER and reason.plan:
-            remarks.append(texts.by_order(plan=audience.render_item_link(reason.plan)))
+            notes.append(texts.by_order(plan=audience.render_item_link(reason.plan)))
         elif reason.why not in (ReasonKind.WAITS, ReasonKind.WAITS_FOR_DROPPED, ReasonKind.OPEN_PARTS):
-            remarks.append(render_reason(reason, audience.render_item_link, audience.language))
-    return Markdown("").join(Markdown(" · ") + remark for remark in remarks)
+            notes.append(render_reason(reason, audience.render_item_link, audience.language))
+    return Markdown("").join(Markdown(" · ") + note for note in notes)
 
 
 def _render_origin(item: IssueId, data: RollupData, texts: TemplateMacros) -> Markdown:

@@ -1,4 +1,4 @@
-"""Finds the master issues whose roll-up may have changed, and the one that shows the proposal."""
+"""Finds the master issues whose roll-up may have changed, and the one that shows the draft."""
 
 from collections.abc import Iterator
 from operator import itemgetter
@@ -42,7 +42,7 @@ def list_roll_up_refreshes(inbound: Inbound, before: Situation, changes: Decisio
     for item in changes.again:
         if item in masters or (item, ROLL_UP_ASPECT) in after.written_aspects:
             yield RefreshItemAspect(item, ROLL_UP_ASPECT)
-    for item in sorted({*_find_affected_masters(inbound, before, changes)} | _find_affected_proposal_items(changes)):
+    for item in sorted({*_find_affected_masters(inbound, before, changes)} | _find_affected_draft_items(changes)):
         yield RefreshItemAspect(item, ROLL_UP_ASPECT)
     if isinstance(inbound, (RepositoryChanged, InstallationChanged, ItemTransferred)):
         yield from _refresh_leaking_roll_ups(after)
@@ -138,12 +138,12 @@ def _get_body_id(item: IssueId, state: State) -> TextId | None:
     return snapshot.body if snapshot is not None else None
 
 
-def _find_affected_proposal_items(changes: DecisionChanges) -> set[IssueId]:
-    """Return the items that show the proposal before and after the changes, if the changes may affect it.
+def _find_affected_draft_items(changes: DecisionChanges) -> set[IssueId]:
+    """Return the items that show the draft before and after the changes, if the changes may affect it.
 
-    Any change may affect the proposal's text, and a change of an installation may move it to another item.
+    Any change may affect the draft's text, and a change of an installation may move it to another item.
     """
-    places = {adoption.find_proposal_issue(changes.after), adoption.find_proposal_issue(changes.before)}
+    places = {adoption.find_adoption_issue(changes.after), adoption.find_adoption_issue(changes.before)}
     return {
         place
         for place in places

@@ -15,8 +15,8 @@ from bot.github.writes.task import WriteTask
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.runtime.recovery import get_entry_time
+from bot.orchestrator.say.adoption_draft import AdoptionScope, render_adoption_draft
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.proposal import AdoptionScope, render_adoption_proposal
 from bot.record.action import RefreshItemAspect
 from bot.record.inbound import ItemRefreshSweepDue
 from bot.state import imports, repo_settings
@@ -27,9 +27,9 @@ from bot.state.visibility import may_readers_know, may_readers_know_if_reachable
 from bot.text.templates import Markdown
 
 MAX_MASTERS_IN_PREVIEW = 10
-"""The most master issues that the proposal names as getting a roll-up. The others are only counted."""
+"""The most master issues that the draft names as getting a roll-up. The others are only counted."""
 IMPORT_CHECK_INTERVAL = Duration(2_000)
-"""How often the proposal checks whether the import has ended."""
+"""How often the draft checks whether the import has ended."""
 GAP_AFTER_SLOW_RENDER = Duration(10_000)
 """The least time between a slow rendering of a roll-up and the next one.
 
@@ -38,7 +38,7 @@ A rendering may lead to no write, because the text is the same, GitHub refuses i
 POSTPONEMENTS_PER_GAP = 6
 """A postponed roll-up waits this many times less than the gap between two of its edits."""
 IMPORT_STALL_TIMEOUT = Duration(2 * HOUR)
-"""How long the proposal waits for the next page of an import. GitHub's rate limit may stop an import for an hour."""
+"""How long the draft waits for the next page of an import. GitHub's rate limit may stop an import for an hour."""
 
 RollUpRenderer = Callable[[WrittenAspect | None], str | None]
 """A function that renders the text of a roll-up, with the date of the given write or of today."""
@@ -129,14 +129,14 @@ def _compute_postponement(context: WorkerContext) -> Duration:
 
 
 def _must_wait_for_import(item: IssueId, context: WorkerContext) -> bool:
-    """Return whether the proposal at ``item`` must wait for an import to end.
+    """Return whether the draft at ``item`` must wait for an import to end.
 
-    GitHub emails only the first text of a comment, so that text should be complete. The proposal does not
+    GitHub emails only the first text of a comment, so that text should be complete. The draft does not
     wait for an import that GitHub keeps refusing, or that has stalled.
     """
     state = context.state
     now = context.now
-    if not state.imports or item != adoption.find_proposal_issue(state):
+    if not state.imports or item != adoption.find_adoption_issue(state):
         return False
     installation = state.repositories[item.repo].installation
     delays = context.delays.list_active(now)
@@ -160,7 +160,7 @@ def _must_wait_for_import(item: IssueId, context: WorkerContext) -> bool:
 
 
 def _should_pin_comment(item: IssueId, state: State) -> bool:
-    """Return whether the roll-up of ``item`` should be pinned. Proposals are not, and pull requests have no pins."""
+    """Return whether the roll-up of ``item`` should be pinned. Drafts are not, and pull requests have no pins."""
     snapshot = state.items.get(item)
     is_issue = snapshot is not None and snapshot.kind is ItemKind.ISSUE
     return is_issue and adoption.is_adopted(item.repo, state)
@@ -169,15 +169,15 @@ def _should_pin_comment(item: IssueId, state: State) -> bool:
 def choose_roll_up_renderer(item: IssueId, audience: Audience) -> RollUpRenderer | None:
     """Return the function that renders the roll-up of ``item``, or ``None`` if the item gets no roll-up.
 
-    Where ecos only observes, one master issue shows its roll-up with the proposal, and all others show
+    Where ecos only observes, one master issue shows its roll-up with the draft, and all others show
     nothing.
     """
     state = audience.state
     if adoption.is_adopted(item.repo, state):
         return partial(render_roll_up, item, audience) if item in repo_settings.find_master_issues(state) else None
-    if item != adoption.find_proposal_issue(state):
+    if item != adoption.find_adoption_issue(state):
         return None
-    return partial(render_roll_up, item, audience, proposal=render_adoption_proposal(item, audience))
+    return partial(render_roll_up, item, audience, draft=render_adoption_draft(item, audience))
 
 
 def _render_if_unchanged(item: IssueId, state: State, render: RollUpRenderer) -> str | None:
@@ -188,7 +188,7 @@ def _render_if_unchanged(item: IssueId, state: State, render: RollUpRenderer) ->
 
 
 def render_roll_up_preview(reach: AdoptionScope) -> Markdown:
-    """Render the proposal's line that names the master issues that would get a roll-up."""
+    """Render the draft's line that names the master issues that would get a roll-up."""
     audience = reach.audience
     masters = [
         master

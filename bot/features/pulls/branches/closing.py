@@ -34,10 +34,10 @@ from bot.state.feature_tables.agents import is_unregistered_bot
 from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, is_merge_unread
 from bot.state.feature_tables.branches import BRANCHES, find_base, has_only_side_branches
 from bot.state.feature_tables.claims import is_declared_by_done, list_issues_closed_by
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, has_state, list_pull_members
 from bot.state.feature_tables.landings import is_merged_on_request
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.removed_work import is_work_removed
+from bot.state.feature_tables.shared_runs import SHARED_RUN_MEMBERS, has_state, list_pull_members
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.keys import make_item_key
 from bot.state.model import State
@@ -97,7 +97,7 @@ def close_issues_after_merge(inbound: Inbound, situation: Situation, changes: De
     if is_imported(inbound):
         return
     state = changes.after
-    promised = dict(_list_closings_from_done(changes)) | dict(_list_closings_from_joint_runs(changes))
+    promised = dict(_list_closings_from_done(changes)) | dict(_list_closings_from_shared_runs(changes))
     pull_by_issue = promised | dict(_list_closings_from_description(inbound, situation, state))
     for issue, pull in pull_by_issue.items():
         if is_work_removed(issue, pull, state):
@@ -173,14 +173,14 @@ def _list_closings_from_done(changes: DecisionChanges) -> Iterator[tuple[IssueId
             yield link.target, link.source
 
 
-def _list_closings_from_joint_runs(changes: DecisionChanges) -> Iterator[tuple[IssueId, IssueId]]:
-    """Yield each issue of a joint run whose commit has just landed, with its pull request.
+def _list_closings_from_shared_runs(changes: DecisionChanges) -> Iterator[tuple[IssueId, IssueId]]:
+    """Yield each issue of a shared run whose commit has just landed, with its pull request.
 
     What the description says does not matter: a runner may have added the closing words only after the merge.
     """
     before = changes.before
     after = changes.after
-    members = (JOINT_RUN_MEMBERS.of(after).get(issue) for issue in JOINT_RUN_MEMBERS.find_changed_keys(before, after))
+    members = (SHARED_RUN_MEMBERS.of(after).get(issue) for issue in SHARED_RUN_MEMBERS.find_changed_keys(before, after))
     newly_joined = {member.pull for member in members if member and member.pull}
     pulls = {*changes.faces, *BRANCHES.find_changed_keys(before, after), *newly_joined}
     for pull in sorted(pulls.union(BRANCH_INSPECTIONS.find_changed_keys(before, after))):

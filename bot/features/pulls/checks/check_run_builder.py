@@ -25,9 +25,9 @@ from bot.orchestrator.inputs.incoming_text import is_imported
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.inputs.visibility import get_link_repos
 from bot.orchestrator.runtime.context import WorkerContext
+from bot.orchestrator.say.adoption_draft import AdoptionScope
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_report import build_dependency_report
-from bot.orchestrator.say.proposal import AdoptionScope
 from bot.orchestrator.sync.import_pages import BODIES
 from bot.record.action import Action, RefreshItemAspect
 from bot.record.detail import CheckKept, Details

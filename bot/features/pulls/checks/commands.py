@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from bot.basics.vocabulary import Instant, IssueId, ItemKind, Permission
 from bot.commands.arguments import ArgumentSlot
-from bot.commands.canonical import format_remark_argument
+from bot.commands.canonical import format_feedback_argument
 from bot.commands.command import Command, CommandText
 from bot.commands.command_spec import IN_THREADS, CommandGroup, CommandSpec
 from bot.features.pulls.checks.facts import DependenciesWaived, WaiverWithdrawn
@@ -46,7 +46,7 @@ COMMAND_SPECS = (
         acting=True,
         slots=(ArgumentSlot.REASON,),
         build=lambda filled: Waive(filled.reason),
-        words=lambda command: format_remark_argument(command.reason),
+        words=lambda command: format_feedback_argument(command.reason),
         usage="/ecos waive [<reason>]",
         examples=("/ecos waive", "/ecos waive the library stays compatible"),
         places=IN_THREADS,

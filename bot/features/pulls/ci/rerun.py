@@ -1,7 +1,7 @@
 """Re-runs a failed workflow of an agent's pull request when the pull request was not to blame for the failure.
 
 That is the case if the run never started, if the base has passed since, or if a dependency has been merged
-since and the checks of its default branch have ended. It may be the case if an agent found nothing to mend.
+since and the checks of its default branch have ended. It may be the case if an agent found nothing to fix.
 
 https://docs.github.com/rest/actions/workflow-runs#re-run-failed-jobs-from-a-workflow-run
 """

@@ -28,7 +28,7 @@ from bot.state.feature_tables.ci_runs import (
     make_repository_item_id,
 )
 from bot.state.feature_tables.claims import list_issues_closed_by
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_last_dependency_merge_time, list_needed_pulls
+from bot.state.feature_tables.shared_runs import SHARED_RUN_MEMBERS, find_last_dependency_merge_time, list_needed_pulls
 from bot.state.fold.facts import fold
 from bot.state.model import State
 
@@ -124,7 +124,7 @@ def _store_run(branch: State, fact: RunObserved, index: Index | None, now: Insta
 
 
 def _is_doubted_predecessor(earlier: RunSnapshot, run: RunSnapshot) -> bool:
-    """Return whether ``run`` follows ``earlier`` on the same commit, after an agent has found nothing to mend."""
+    """Return whether ``run`` follows ``earlier`` on the same commit, after an agent has found nothing to fix."""
     return (
         bool(earlier.doubted_at or earlier.was_doubted)
         and earlier.commit == run.commit
@@ -256,7 +256,7 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
             items.append(owner)
         case _:
             pass
-    if JOINT_RUN_MEMBERS.of(state):  # Only pull requests of joint runs build on others.
+    if SHARED_RUN_MEMBERS.of(state):  # Only pull requests of shared runs build on others.
         for pull in filter(None, (get_ordering_item(inbound), *items)):
             if needed_pulls := list_needed_pulls(pull, state):
                 items += *needed_pulls, *list_issues_closed_by(pull, state)

@@ -10,10 +10,10 @@ from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
 from bot.state.feature_tables.ci_runs import CI_RUNS, list_failed_head_runs
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.landings import LANDINGS
 from bot.state.feature_tables.pull_tests import PULL_TESTS
 from bot.state.feature_tables.repairs import REPAIRS
+from bot.state.feature_tables.shared_runs import SHARED_RUN_MEMBERS
 from bot.state.model import State
 
 MIN_SCAN_INTERVAL = Duration(1_000)
@@ -41,7 +41,7 @@ class ResultWatcher(FeatureWorker):
         context = self._context
         changed = context.watch_state(CI_RUNS.of)
         context.watch_state(REPAIRS.of, changed)
-        context.watch_state(JOINT_RUN_MEMBERS.of, changed)
+        context.watch_state(SHARED_RUN_MEMBERS.of, changed)
         context.watch_state(PULL_TESTS.of, changed)
         context.watch_state(LANDINGS.of, changed)
         context.watch_state(lambda state: state.head_commits, changed)

@@ -28,8 +28,8 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.action import Action
 from bot.record.inbound import Inbound
 from bot.record.kind import kind
-from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.pushed_commits import list_commits_pushed_to_pull
+from bot.state.feature_tables.shared_runs import has_state
 
 _DELETE_MUTATION = (
     "mutation($repository:ID!,$name:GitRefname!,$commit:GitObjectID!){updateRefs(input:{repositoryId:$repository,"

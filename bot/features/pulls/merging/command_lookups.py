@@ -12,7 +12,7 @@ from bot.features.pulls.merging.findings.listing import MergeScope, list_warning
 from bot.features.pulls.merging.findings.shown import fetch_shown_warnings, list_warning_keys
 from bot.features.pulls.merging.guards.outages import read_without_failing_repos
 from bot.features.pulls.merging.observed.observed_findings import ObservedFinding
-from bot.features.pulls.merging.outside.announcing import add_outside_users
+from bot.features.pulls.merging.outside.announcing import add_outside_dependents
 from bot.features.pulls.merging.predicting.listing import (
     MergeListing,
     add_observed_findings,
@@ -181,7 +181,7 @@ async def _read_listing(
         pulls = listing.build_requested_pulls(state, releases=command.releases, wait_for_pins=command.wait_for_pins)
     except UserMistake:
         return (MergeListed((), (), (), may_write, has_wrong_release=True),)
-    pulls = prediction.add_announcements(add_outside_users(pulls, state, audience.can_name_repo))
+    pulls = prediction.add_announcements(add_outside_dependents(pulls, state, audience.can_name_repo))
     shown = foresee_halts(waive_checks(pulls, listing.pulls if waivers.of_all else waivers.named), prediction.halted)
     warnings = await _read_warnings(MergeScope(shown, listing.observed), item, asked, asking)
     keys = list_warning_keys(shown, warnings, audience)

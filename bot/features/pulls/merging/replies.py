@@ -23,14 +23,14 @@ from bot.features.pulls.merging.findings.shown import (
 from bot.features.pulls.merging.guards.outages import is_landing_overdue
 from bot.features.pulls.merging.harms import is_visible
 from bot.features.pulls.merging.observed.observed_findings import ObservedFinding
-from bot.features.pulls.merging.pins.pin_texts import announce_pins
-from bot.features.pulls.merging.pins.rehearsal_texts import (
+from bot.features.pulls.merging.pins.pin_test_install_texts import (
     PinReader,
     describe_moved_pins,
     describe_old_pins,
     list_pin_side_effects,
     name_unshown_side_effects,
 )
+from bot.features.pulls.merging.pins.pin_texts import announce_pins
 from bot.features.pulls.merging.progress.summary import summarize_merge
 from bot.features.pulls.merging.request.arguments import MAX_DETAILED_PULLS
 from bot.features.pulls.merging.request.check_waivers import find_requested_item
@@ -51,7 +51,7 @@ from bot.features.pulls.merging.texts import (
     explain_note,
     explain_omission,
 )
-from bot.features.pulls.merging.thread_lists import render_remarks_once, render_titled_list
+from bot.features.pulls.merging.thread_lists import render_details_once, render_titled_list
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.mention import render_mention
 from bot.orchestrator.say.wording import MAX_LIST_ROWS, render_item_names
@@ -205,7 +205,7 @@ def _render_left_out_pulls(left_out: Iterable[LeftOut], audience: Audience) -> s
         for row in left_out
         if audience.can_see_item(row.pull)
     )
-    return render_titled_list(say.left_out(), render_remarks_once(rows, audience), audience)
+    return render_titled_list(say.left_out(), render_details_once(rows, audience), audience)
 
 
 def _announce_steps(requested: RequestedPull, audience: Audience, *, with_test: bool) -> Markdown:
@@ -241,7 +241,7 @@ def _render_foreseen_stop(requested: RequestedPull, audience: Audience) -> str:
 
 
 def render_pins(requested: RequestedPull, audience: Audience) -> Markdown:
-    """Say what will become of the pins of a pull request, with an inner list of what their rehearsal has found."""
+    """Say what will become of the pins of a pull request, with an inner list of what their test install has found."""
     reader = PinReader(audience, audience.language)
     return announce_pins(requested, reader) + _render_side_effects(requested, reader)
 
@@ -296,7 +296,7 @@ def render_merge_list(
     blocks = (
         render_titled_list(title, rows, audience, in_full=in_full or names_checks),
         common_test,
-        render_titled_list(say.will_stop(), render_remarks_once(stops, audience), audience, in_full=in_full),
+        render_titled_list(say.will_stop(), render_details_once(stops, audience), audience, in_full=in_full),
         _render_left_out_pulls(merge.left_out, audience),
         render_warnings(shown_warnings, audience, review_of=review_of, in_full=in_full),
         render_warning_mark(list_warning_keys(visible, warnings, audience) | _list_shown_check_keys(visible)),
@@ -398,10 +398,10 @@ def _render_outcomes(ended: Sequence[RequestedPull], audience: Audience) -> str:
     ]
     without_merges = say.none_merged() if len(pulls) == len(ended) else say.request_ended()
     report = (
-        render_titled_list(say.merged(), render_remarks_once(merged, audience), audience) or f"{without_merges}\n\n"
+        render_titled_list(say.merged(), render_details_once(merged, audience), audience) or f"{without_merges}\n\n"
     )
     if stopped:
-        rows = render_remarks_once(stopped, audience)
+        rows = render_details_once(stopped, audience)
         # The report shows these warnings, so the next comment needs no further confirmation.
         keys = list_stop_warning_keys((requested for requested in pulls if requested.has_stopped), audience)
         report += render_titled_list(say.not_merged(), rows, audience, in_full=bool(keys))

@@ -6,7 +6,7 @@ from bot.basics.record import Record, replace
 from bot.basics.vocabulary import IssueId, Language, PinStage
 from bot.features.pulls.merging.conflicts.texts import explain_mutual_conflict
 from bot.features.pulls.merging.observed.dropped_work import build_drop_note, can_drop_take_out
-from bot.features.pulls.merging.outside.texts import explain_user_stop
+from bot.features.pulls.merging.outside.texts import explain_dependent_stop
 from bot.features.pulls.merging.pins.pin_texts import describe_pin_stage
 from bot.features.pulls.merging.request.check_waivers import find_requested_item, format_command_without_ci
 from bot.features.pulls.merging.request.ended_stops import can_recheck
@@ -52,13 +52,13 @@ PLAN_COMMAND = "/ecos plan"
 
 
 class _RepairValues(Record):
-    """What a macro can say of who mends a pull request."""
+    """What a macro can say of who fixes a pull request."""
 
     is_promised: bool
     """Whether a runner takes it back unasked."""
     is_by_script: bool
     other_way: Markdown
-    """What a person can do other than mend it by hand. It is empty, or a sentence after a blank."""
+    """What a person can do other than fix it by hand. It is empty, or a sentence after a blank."""
 
 
 class _NoteValues(Record):
@@ -97,8 +97,8 @@ def describe_stage(
     """
     if harm := describe_harm(requested.pull, audience, language):
         return harm
-    if requested.is_mended:
-        return _describe_mended_stop(requested.pull, audience, language)
+    if requested.is_fixed:
+        return _describe_stop_after_fix(requested.pull, audience, language)
     if requested.stage is MergeStage.WAITING and (wait := _explain_missing_runner(requested, audience, language)):
         return wait
     if requested.note:
@@ -136,7 +136,7 @@ def _describe_repair(pull: IssueId, audience: Audience, language: Language) -> _
 
 
 def _offer_other_way(pull: IssueId, audience: Audience, language: Language) -> Markdown | None:
-    """Return the sentence that says what a person can do about ``pull``, other than mend it by hand."""
+    """Return the sentence that says what a person can do about ``pull``, other than fix it by hand."""
     state = audience.state
     say = TEXTS[language]
     if is_in_repair(pull, state):
@@ -171,7 +171,7 @@ def announce_method(requested: RequestedPull, language: Language) -> Markdown:
     return TEXTS[language].other_method(chosen=other.chosen.value, used=other.used.value, joins_bases=other.joins_bases)
 
 
-def _describe_mended_stop(pull: IssueId, audience: Audience, language: Language) -> Markdown:
+def _describe_stop_after_fix(pull: IssueId, audience: Audience, language: Language) -> Markdown:
     """Say that ``pull`` can be merged, and how to ask again for all that its request had."""
     state = audience.state
     merge = find_merge_request(pull, state)
@@ -236,7 +236,7 @@ def explain_note(
     if note.awaits_github:
         return say.awaits_github()
     if note.users:
-        return explain_user_stop(note.users, pull, audience, language) or say.hidden_reason()
+        return explain_dependent_stop(note.users, pull, audience, language) or say.hidden_reason()
     if note.has_doubts:
         return explain_doubts(pull, note.commit, audience, language)
     visible = [*filter(audience.can_see_item, note.items)]
@@ -257,7 +257,7 @@ def explain_note(
         how_to_merge_alone=_say_how_to_ask(pull, audience, language) if is_current else Markdown(""),
         how_to_merge_all=_say_how_to_ask(item or find_requested_item(pull, audience), audience, language),
         is_by_agent=is_agent_pull(pull, audience.state),
-        repair=_describe_repair(_find_pull_to_mend(note, pull), audience, language),
+        repair=_describe_repair(_find_pull_to_fix(note, pull), audience, language),
         failures=describe_failures(note.failures, audience, language),
         is_foreseen=item is not None,
         is_comment=audience.where is not None,
@@ -301,7 +301,7 @@ def _explain_merge_on_github(
     return say.merge_on_github_later(reason=str(note.github_only), wait=wait)
 
 
-def _find_pull_to_mend(note: MergeNote, pull: IssueId) -> IssueId:
+def _find_pull_to_fix(note: MergeNote, pull: IssueId) -> IssueId:
     """Return the pull request that has failed. A library is held back if its user fails with the new pins."""
     return note.items[0] if note.cause is MergeCause.PINS_FAILED and note.items else pull
 

@@ -16,10 +16,10 @@ def render_titled_list(title: str, rows: Iterable[str], audience: Audience, *, i
     return f"{title}\n\n{body}\n\n" if body else ""
 
 
-def render_remarks_once(remarks: Iterable[tuple[IssueId, str]], audience: Audience) -> list[str]:
+def render_details_once(details: Iterable[tuple[IssueId, str]], audience: Audience) -> list[str]:
     """Render each item with the rest of its sentence. Many items with the same words share a row."""
     rows = []
-    for group in group_repeated(remarks, lambda remark: (remark[1],)):
+    for group in group_repeated(details, lambda detail: (detail[1],)):
         names = render_item_names([item for item, _ in group], audience)
         words = group[0][1]
         if len(group) > 1 and words and not words.startswith("\n"):

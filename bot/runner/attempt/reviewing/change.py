@@ -24,15 +24,15 @@ class ReviewedChange:
     diff: str
 
 
-def get_start(workspace: Workspace, *, is_joint: bool) -> str:
+def get_start(workspace: Workspace, *, is_shared: bool) -> str:
     """Return the commit that has what others have done: the plan's branch, or else the base."""
-    return workspace.start_commit if is_joint else workspace.base_commit
+    return workspace.start_commit if is_shared else workspace.base_commit
 
 
-async def read_change(git: Git, workspace: Workspace, commit: str, *, is_joint: bool) -> ReviewedChange:
+async def read_change(git: Git, workspace: Workspace, commit: str, *, is_shared: bool) -> ReviewedChange:
     """Read the issue's work, also that of earlier pushes. On a plan's branch, that of other issues is left out."""
     git = git.with_settings({"core.quotePath": "false"})
-    start = get_start(workspace, is_joint=is_joint)
+    start = get_start(workspace, is_shared=is_shared)
     diff = await git(*_DIFF_COMMAND, start, commit)
     if workspace.ref.number in workspace.joined_issues:
         commits = await read_branch_commits(git, workspace.head_commit, workspace.base_commit)

@@ -69,7 +69,7 @@ class ReviewRun:
         """Return the review, with verified places. Raises NotReviewed, CannotStart, Outage and OSError."""
         workspace = self.workspace
         surroundings = self.passed.surroundings
-        change = await read_change(self._git, workspace, self.commit, is_joint=bool(self.spec.joint))
+        change = await read_change(self._git, workspace, self.commit, is_shared=bool(self.spec.joint))
         base = BaseCommit(self.spec.repository, workspace.remote, workspace.base, workspace.base_commit)
         base = await withhold_secret_variables(
             self.parts, base, workspace.head_commit, surroundings.siblings, self.reviewer

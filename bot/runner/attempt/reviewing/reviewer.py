@@ -60,7 +60,7 @@ class WorkReviewer:
         git = self._parts.workspaces.get_clone(workspace.remote).git
         tree = (await git("rev-parse", changes.tree)).strip()
         saved = self._read_reviews()
-        start = get_start(workspace, is_joint=bool(self._spec.joint))
+        start = get_start(workspace, is_shared=bool(self._spec.joint))
         with suppress(Outage):  # Git may have removed the reviewed files since.
             if changes.edited and (carried := await carry_review_over(git, saved, start=start, tree=tree)):
                 saved = replace(saved, newest=carried, tree=tree, start=start)

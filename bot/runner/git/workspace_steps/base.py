@@ -41,7 +41,7 @@ class WorkspaceBase:
         self._rules = rules
         self._is_repair = is_repair
         self._wanted_branch = record.joint_branch or record.branch
-        self._joint_branch = record.joint_branch
+        self._shared_branch = record.joint_branch
         self._clone = clone
         self._author = UserCommitMaker(self._git, self._clone.path, record.remote.clone_url)
         self._untracked_before_set_up = set[str]()
@@ -108,7 +108,7 @@ class WorkspaceBase:
         """
         if self._is_repair:
             return self._wanted_branch
-        return self._joint_branch or self._record.branch
+        return self._shared_branch or self._record.branch
 
     @property
     def published_commit(self) -> str:
@@ -132,7 +132,7 @@ class WorkspaceBase:
     @property
     def has_published_work(self) -> bool:
         """Whether the branch on GitHub has work on this issue."""
-        return self.ref.number in self.joined_issues if self._joint_branch else bool(self._record.pushed)
+        return self.ref.number in self.joined_issues if self._shared_branch else bool(self._record.pushed)
 
     @property
     def has_work_of_other_issues(self) -> bool:

@@ -74,7 +74,7 @@ class PreparingSteps(RemovalSteps):
 
     async def _choose_branch(self) -> tuple[str, Refs]:
         """Choose the workspace's branch, set ``base``, and return the branch together with the fetched refs."""
-        if self._joint_branch:
+        if self._shared_branch:
             return self._record.branch, await self._refresh_from_github()
         if self.is_persons_pull:  # People use a name again, and in ways that git cannot keep side by side.
             return build_branch_name(self.ref.number, ""), await self._refresh_from_github()
@@ -103,8 +103,8 @@ class PreparingSteps(RemovalSteps):
         remote = self._record.remote
         base_of_new_pull = self._record.base_of_new_pull
         base: str | None
-        if self._joint_branch and not self._is_repair:
-            self._joint_branch, base = await choose_branch(pulls, self.ref, (), self._wanted_branch, base_of_new_pull)
+        if self._shared_branch and not self._is_repair:
+            self._shared_branch, base = await choose_branch(pulls, self.ref, (), self._wanted_branch, base_of_new_pull)
         elif self.is_persons_pull:
             base = await find_base_of_pull(pulls, self.ref, remote, self.branch)
         else:
@@ -130,7 +130,7 @@ class PreparingSteps(RemovalSteps):
 
     async def _rebase_if_outdated(self, git: Git, tree: WorkingTree, refs: Refs, *, keeps_result: bool = False) -> None:
         """Rebase the work if the branch or the base on GitHub is no longer the commit that the work builds on."""
-        self._record.joint_branch = self._joint_branch
+        self._record.joint_branch = self._shared_branch
         record = replace(self._record)
         tip = refs.get(ORIGIN_REF_PREFIX + self.branch, "")
         base = refs[ORIGIN_REF_PREFIX + self.base]

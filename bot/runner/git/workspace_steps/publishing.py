@@ -97,7 +97,7 @@ class PublishingSteps(PreparingSteps):
 
         Raises PullClosed, ResultOutdated, and for conflicts PlanBranchConflict or ForeignCommitsConflict.
         """
-        if self._joint_branch != self._record.joint_branch:
+        if self._shared_branch != self._record.joint_branch:
             await check_not_rejected(self._pulls, self.ref, self._record.joint_branch)
         if self.has_started_over:
             raise ResultOutdated(f"{self.branch} or its base has changed meanwhile, so the script must run again")
@@ -109,7 +109,7 @@ class PublishingSteps(PreparingSteps):
             return
         files = sanitize_message(", ".join(self._record.conflicts))
         problem = f"new commits on {self.branch} conflict in {files}"
-        if self._joint_branch:
+        if self._shared_branch:
             # More may join before its agent's turn. Undo the rebase, so that the agent gets one set of markers.
             self._save_record(busy=True)
             await tree.check_out(finished_record.commit, clean=False)
@@ -119,7 +119,7 @@ class PublishingSteps(PreparingSteps):
 
     async def _is_up_to_date(self, refs: Refs) -> bool:
         """Return whether GitHub's branch is still where the work began, and its base has at most gained commits."""
-        if self._joint_branch != self._record.joint_branch:
+        if self._shared_branch != self._record.joint_branch:
             return False
         if refs.get(ORIGIN_REF_PREFIX + self.branch, "") != self._record.pushed:
             return False
@@ -151,7 +151,7 @@ class PublishingSteps(PreparingSteps):
                     f"GitHub refused the push: {rejection.describe_reason(self._rules.secrets)}"
                 ) from None
             raise
-        if self._joint_branch and not await find_base_branch(self._pulls, self.ref, self.branch, self.base):
+        if self._shared_branch and not await find_base_branch(self._pulls, self.ref, self.branch, self.base):
             return False  # Its pull request has just ended, perhaps without this commit.
         self._record = replace(
             record,
@@ -177,13 +177,13 @@ class PublishingSteps(PreparingSteps):
         On a plan's branch, a clean merge of the base becomes a separate commit, so that the issue's commit
         has only the issue's work. Raises SigningFailed as well as Outage.
         """
-        is_merge_wanted = self.merges_base and (self._is_repair or not self._joint_branch)
+        is_merge_wanted = self.merges_base and (self._is_repair or not self._shared_branch)
         if not (changes.edited or is_merge_wanted):
             return ""
         message = self._rules.secrets.mask(message)
         record = self._record
         parents = record.parents
-        if self._joint_branch:
+        if self._shared_branch:
             if record.pushed and (record.intent.subject or record.intent.title):
                 commits = await read_branch_commits(self._clone.git, record.pushed, record.base)
                 message = make_subject_distinct(message, commits)
@@ -197,7 +197,7 @@ class PublishingSteps(PreparingSteps):
                 subject = f"Merge branch '{self.base}'"
                 parents = (await self._author.create_commit(f"{record.start}^{{tree}}", parents, subject),)
         if trailer:  # Trailers share the last paragraph.
-            message += f"\n{trailer}" if self._joint_branch else f"\n\n{trailer}"
+            message += f"\n{trailer}" if self._shared_branch else f"\n\n{trailer}"
         return await self._author.create_commit(changes.tree, parents, message)
 
     def _describe_push_by_hand(self, paths: Sequence[str], commit: str) -> str:

@@ -25,17 +25,17 @@ from bot.system.files import remove_tree, replace_file
 class SetUpSteps(RemovalSteps):
     """The steps before and after the set-up commands of a profile."""
 
-    async def place_siblings(self, copies: Sequence[Copy], stand_ins: Sequence[Copy] = ()) -> None:
+    async def place_siblings(self, copies: Sequence[Copy], unmerged_libraries: Sequence[Copy] = ()) -> None:
         """Put exactly these ``copies`` beside the workspace, and undo what agents have changed in them.
 
-        If they or the ``stand_ins`` among them have changed, the set-up has to run again.
+        If they or the ``unmerged_libraries`` among them have changed, the set-up has to run again.
         """
         async with self._run_locked_step("place the siblings of") as git:
             record = self._record
             edits = await self._work_folder.find_edits(git, copies)
             record.unpublished.note_undone(edits, UnpublishedReason.OTHER_REPOSITORY)
             commits = tuple(copy.commit for copy in copies)
-            linked_commits = tuple(copy.commit for copy in stand_ins)
+            linked_commits = tuple(copy.commit for copy in unmerged_libraries)
             has_changed = (commits, linked_commits) != (record.siblings, record.stand_ins)
             record.set_up &= not has_changed
             self._save_record(busy=record.busy)

@@ -67,7 +67,7 @@ class UndoingSteps(WorkspaceBase):
             await tree.names.align_disk()
             restored = replace(earlier, set_up=False, installed=self._record.installed)
             restored.unpublished = self._record.unpublished
-            restored.unpublished.note_undone(await self._list_edits_since(earlier), UnpublishedReason.MEND_TAKEN_BACK)
+            restored.unpublished.note_undone(await self._list_edits_since(earlier), UnpublishedReason.FIX_TAKEN_BACK)
             await self._store_commit_and_record(git, restored)
 
     async def _list_edits_since(self, earlier: WorkspaceRecord) -> set[str]:

@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from copy import replace
 
 from bot.basics.errors import Outage
-from bot.record.looks import MAX_NAMED_PATHS, CopyState, NamedPaths, Sighting
+from bot.record.previews import MAX_NAMED_PATHS, CopyState, NamedPaths, Sighting
 from bot.runner.agents.cannot_start import CannotStart
 from bot.runner.copies.errors import CopyRefused, NewCopyRefused, SourceMissing, SourceTooLarge
 from bot.runner.copies.rules import SourceFiles
@@ -14,12 +14,12 @@ from bot.runner.copies.target import apply_copy
 from bot.runner.folder import IssueFiles
 from bot.runner.git.tree_entries import read_entries
 from bot.runner.jobs.session import JobSession
-from bot.runner.looks.scratch_clone import ScratchClone, clone_tip
-from bot.runner.looks.script_trial import ScriptTrials
-from bot.runner.looks.searching import find_matching_searches, needs_contents
-from bot.runner.looks.trial_tree import TrialTree
 from bot.runner.parts import RunnerEvent
-from bot.runner_api.looks import LookFailure, LookInput, LookReport, LookTarget
+from bot.runner.previews.scratch_clone import ScratchClone, clone_tip
+from bot.runner.previews.script_trial import ScriptTrials
+from bot.runner.previews.searching import find_matching_searches, needs_contents
+from bot.runner.previews.trial_tree import TrialTree
+from bot.runner_api.previews import PreviewFailure, PreviewInput, PreviewReport, PreviewTarget
 from bot.system.private_files import make_private_folder
 from bot.system.tasks import cancel_and_wait
 from bot.text.secrets import SecretScanner
@@ -28,39 +28,39 @@ from bot.toolchains.file_checks.file_kinds import is_document
 MIN_READING_SLOTS = 8
 """Searches and copies run no code and mostly wait for GitHub, so they need not keep to a profile's few slots."""
 _MAX_FAULT_CHARS = 2_000
-_FAILURES_BY_REFUSAL: dict[type[CopyRefused], LookFailure] = {
-    SourceMissing: LookFailure.SOURCE_MISSING,
-    SourceTooLarge: LookFailure.SOURCE_TOO_LARGE,
+_FAILURES_BY_REFUSAL: dict[type[CopyRefused], PreviewFailure] = {
+    SourceMissing: PreviewFailure.SOURCE_MISSING,
+    SourceTooLarge: PreviewFailure.SOURCE_TOO_LARGE,
 }
 
 
 async def run_job(session: JobSession) -> None:
     """Report a sighting for each repository, or why there can be none. Raises Misconfigured, Outage and OSError."""
     parts = session.parts
-    job_input = session.read_input(LookInput)
+    job_input = session.read_input(PreviewInput)
     question = job_input.question
     source = None
     if question.script:
         if not parts.profile.script or parts.profile.is_built_in:
             detail = f"{question.script} is no script of yours: name a profile with `script: true`"
-            await session.report(LookReport(failure=LookFailure.UNKNOWN_SCRIPT, detail=detail))
+            await session.report(PreviewReport(failure=PreviewFailure.UNKNOWN_SCRIPT, detail=detail))
             return
         await asyncio.to_thread(parts.check_programs)
     elif question.copy:
         try:
             source = await load_source(parts, job_input.source_name, question.copy)
         except CopyRefused as refusal:
-            failure = _FAILURES_BY_REFUSAL.get(type(refusal), LookFailure.SOURCE_UNFIT)
-            await session.report(LookReport(failure=failure, detail=str(refusal)))
+            failure = _FAILURES_BY_REFUSAL.get(type(refusal), PreviewFailure.SOURCE_UNFIT)
+            await session.report(PreviewReport(failure=failure, detail=str(refusal)))
             return
-        await session.report(LookReport(source=source.source))
-    await _Looker(session, job_input, source).look_at_all()
+        await session.report(PreviewReport(source=source.source))
+    await _Looker(session, job_input, source).preview_all()
 
 
 class _Looker:
-    """The slots of one look, which take the repositories from one queue."""
+    """The slots of one preview, which take the repositories from one queue."""
 
-    def __init__(self, session: JobSession, job_input: LookInput, source: SourceFiles | None) -> None:
+    def __init__(self, session: JobSession, job_input: PreviewInput, source: SourceFiles | None) -> None:
         self._session = session
         self._parts = session.parts
         self._input = job_input
@@ -70,7 +70,7 @@ class _Looker:
         self._script = ScriptTrials(session.parts, job_input.question.task, session.job.seconds)
         session.count_agent(self._script)
 
-    async def look_at_all(self) -> None:
+    async def preview_all(self) -> None:
         slots = self._input.slots or int(self._parts.profile.limits.get("slots", 1))
         slots = max(slots, 1 if self._input.question.script else MIN_READING_SLOTS)
         tasks = [asyncio.create_task(self._run_slot(slot)) for slot in range(min(slots, len(self._input.targets)))]
@@ -80,18 +80,18 @@ class _Looker:
             await cancel_and_wait(*tasks, repeat_seconds=5)
 
     async def _run_slot(self, slot: int) -> None:
-        files = self._parts.folder.get_look_files(self._parts.profile.name, slot)
+        files = self._parts.folder.get_preview_files(self._parts.profile.name, slot)
         async with self._session.use_files(files):
             make_private_folder(files.scratch)
             for target in self._targets:
-                sighting = await self._look_at(target, files)
+                sighting = await self._preview_repository(target, files)
                 if sighting.change in self._sent_changes:
                     sighting = replace(sighting, diff="")
                 self._sent_changes.add(sighting.change)
-                if not await self._session.report(LookReport(sighting=sighting)):
+                if not await self._session.report(PreviewReport(sighting=sighting)):
                     return
 
-    async def _look_at(self, target: LookTarget, files: IssueFiles) -> Sighting:
+    async def _preview_repository(self, target: PreviewTarget, files: IssueFiles) -> Sighting:
         searches = self._input.question.searches
         has_contents = not searches or needs_contents(searches)
         # Each repository has a new folder, since Windows may refuse to delete the last one.

@@ -8,7 +8,7 @@ from functools import partial
 
 from bot.basics.record import replace
 from bot.basics.vocabulary import IssueRef, RepoName
-from bot.record.pins import PinRehearsal
+from bot.record.pins import PinTestInstall
 from bot.record.proof import MAX_COMMAND_CHARS, CommitProof, clean_proof
 from bot.runner.agents.cannot_start import CannotStart
 from bot.runner.agents.log import add_to_log
@@ -24,7 +24,7 @@ from bot.runner.libraries.siblings import SiblingFetcher, drop_pinned_libraries
 from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.local_files.supply import supply_local_files
 from bot.runner.parts import RunnerEvent, RunnerParts
-from bot.runner.pins.rehearsal import PinRehearsalRun, RehearsalFailed, RehearsalInterrupted
+from bot.runner.pins.pin_test_install import PinTestInstallFailed, PinTestInstallInterrupted, PinTestInstallRun
 from bot.runner.testing.baselines import prepare_base, prepare_base_before_plan
 from bot.runner.testing.changed_files import check_changed_files
 from bot.runner.testing.commit_tests import CommitTester
@@ -110,12 +110,12 @@ class _MergeTestRun:
         self._files = files
         self._tester = CommitTester(parts, files, files.log, is_asked=job.is_asked)
         self._merger = HeadMerger(parts, job.heads, files.log)
-        self._has_stand_ins = False
+        self._has_unmerged_libraries = False
         self._is_script_outdated = False
         self._accepted = Judgement(SuiteRun())
         """The judgement, once it is known that no failure is new."""
         self._new_failures: list[str] = []
-        self._rehearsal: PinRehearsal | None = None
+        self._test_install: PinTestInstall | None = None
         self._tried_locks = LockPatches()
         self._proof: CommitProof | None = None
 
@@ -124,11 +124,11 @@ class _MergeTestRun:
             outcome = await self._merge_and_test()
         except CommitsConflict:
             outcome = "conflict"
-        except RehearsalFailed as failure:
-            self._rehearsal = PinRehearsal(has_failed=True)
+        except PinTestInstallFailed as failure:
+            self._test_install = PinTestInstall(has_failed=True)
             self._new_failures = failure.names
             outcome = "failed"
-        except (CannotStart, RehearsalInterrupted) as error:
+        except (CannotStart, PinTestInstallInterrupted) as error:
             add_to_log(self._tester.log, str(error))
             outcome = "fault"
         proof = self._proof
@@ -139,12 +139,12 @@ class _MergeTestRun:
             outcome=outcome,
             files=self._merger.files[0],
             siblings=tuple(self._merger.files[1:]),
-            has_stand_ins=self._has_stand_ins,
+            has_stand_ins=self._has_unmerged_libraries,
             has_old_failures=self._accepted.has_old_failures,
             unchecked_commands=self._accepted.merge_gaps,
             new_failures=tuple(name[:MAX_COMMAND_CHARS] for name in self._new_failures[:MAX_NAMED_FAILURES]),
             new_failure_count=len(self._new_failures),
-            rehearsal=self._rehearsal,
+            rehearsal=self._test_install,
             tried_locks=self._tried_locks,
             proof=proof and clean_proof(proof, self._parts.gather_secrets(repository=self._job.repository).mask),
             is_script_outdated=self._is_script_outdated,
@@ -166,10 +166,10 @@ class _MergeTestRun:
         if not parts.profile.test_commands_for(job.repository):
             self._proof = CommitProof(files=files)
             return "no-command"
-        with_stand_ins = len(job.heads) > 1 or job.has_unmoved_pins
+        with_unmerged_libraries = len(job.heads) > 1 or job.has_unmoved_pins
         fetcher = SiblingFetcher(parts, job.repository, is_quiet=True)
         siblings = await fetcher.fetch(job.issues, only_merged=True)
-        if not with_stand_ins:
+        if not with_unmerged_libraries:
             siblings = drop_pinned_libraries(siblings, job.pinned_libraries, parts.profile, job.repository)
         surroundings = await gather_surroundings(
             parts,
@@ -177,9 +177,9 @@ class _MergeTestRun:
             base.remote,
             commit,
             [await self._merger.add_unmerged_work(sibling) for sibling in siblings],
-            with_stand_ins=with_stand_ins,
+            with_stand_ins=with_unmerged_libraries,
         )
-        self._has_stand_ins = bool(surroundings.stand_ins)
+        self._has_unmerged_libraries = bool(surroundings.stand_ins)
         base = await supply_local_files(parts, base, commit, surroundings.siblings)
         target = CheckoutTarget(name_test_checkout(job.number), base.branch, commit, base)
         before_plan = partial(prepare_base_before_plan, parts, base, self._tester.log, dict(job.commits_before_plan))
@@ -201,10 +201,10 @@ class _MergeTestRun:
             self._new_failures = judgement.name_new_failures()
             return "failed"
         if surroundings.stand_ins and job.has_unmoved_pins:
-            rehearsal_run = PinRehearsalRun(
+            test_install_run = PinTestInstallRun(
                 judge, job.tried_locks, keeps_pins=job.keeps_pins, awaits_pins=job.awaits_pins
             )
-            self._rehearsal, self._tried_locks = await rehearsal_run.run()
+            self._test_install, self._tried_locks = await test_install_run.run()
         # The bot stops the merge if a command has checked nothing, unless the request's list said so.
         self._accepted = judgement
         return "passed"

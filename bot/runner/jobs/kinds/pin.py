@@ -61,7 +61,7 @@ async def run_job(session: JobSession) -> None:
     head = await fetch_pull_head(parts, job, job.issues)
     if head is None or head.commit in job.finished_commits:
         return
-    # A person who asks again may have mended what has held the job up.
+    # A person who asks again may have fixed what has held the job up.
     if tries.head != head.commit or job.stage is PinStage.DUE:
         tries.head = head.commit
         tries.failed_trees.clear()
@@ -162,7 +162,7 @@ class _PinJobRun:
         kept = [*map(describe_kept_pin, staying)]
         if passed and (job.accepts_old_pins or not kept):
             await self._publish(tested.move, passed, kept)
-        elif not (passed or (kept and await self._passes_with_stand_ins())):
+        elif not (passed or (kept and await self._passes_with_unmerged_libraries())):
             await self._report_failing_tests()
         elif unreleased:
             await self._wait_for_releases(unreleased, do_old_pins_pass=bool(passed))
@@ -191,28 +191,32 @@ class _PinJobRun:
         stood_in = {library.id for library in self._job.libraries}
         return drop_pinned_libraries(self._all_siblings, stood_in, self._parts.profile, self._job.repository)
 
-    async def _gather_without_stand_ins(self, commit: str) -> Surroundings:
+    async def _gather_without_unmerged_libraries(self, commit: str) -> Surroundings:
         base = self._head.base
         return await gather_surroundings(
             self._parts, base.repository, base.remote, commit, self._siblings, with_stand_ins=False
         )
 
-    async def _gather_with_stand_ins(self) -> Surroundings:
+    async def _gather_with_unmerged_libraries(self) -> Surroundings:
         base = self._head.base
         return await gather_surroundings(
             self._parts, base.repository, base.remote, self._start.commit, self._all_siblings
         )
 
-    async def _prepare_head_with_stand_ins(self) -> Baseline:
-        """Return the baseline that shows what the libraries' new code has mended. The pins must keep that."""
-        return Baseline(self._tester, self._start, await self._gather_with_stand_ins(), "the head with its stand-ins")
+    async def _prepare_head_with_unmerged_libraries(self) -> Baseline:
+        """Return the baseline that shows what the libraries' new code has fixed. The pins must keep that."""
+        return Baseline(
+            self._tester, self._start, await self._gather_with_unmerged_libraries(), "the head with its stand-ins"
+        )
 
     async def _test(self, commit: str) -> PassedTests | None:
         """Test ``commit`` without stand-ins, and return ``None`` if it has a new failure. Raises PinCommandFailed."""
-        surroundings = await self._gather_without_stand_ins(commit)
+        surroundings = await self._gather_without_unmerged_libraries(commit)
         target = replace(self._start, commit=commit)
         judgement = await self._judge(
-            CommitJudge(self._tester, target, surroundings, other_baselines=(self._prepare_head_with_stand_ins,))
+            CommitJudge(
+                self._tester, target, surroundings, other_baselines=(self._prepare_head_with_unmerged_libraries,)
+            )
         )
         if not judgement.is_acceptable:
             return None
@@ -236,7 +240,7 @@ class _PinJobRun:
         return judgement
 
     async def _raise_if_set_up_is_broken(self, failure: SetUpFailure, commit: str) -> None:
-        """Raise PinCommandFailed if the set-up fails for a reason that no pin mends, as when a registry is down.
+        """Raise PinCommandFailed if the set-up fails for a reason that no pin fixes, as when a registry is down.
 
         A build that is part of the set-up may fail for a pin, so the base must fail too.
         """
@@ -247,18 +251,20 @@ class _PinJobRun:
         if base_run.set_up_failure:
             raise PinCommandFailed(failure.label, failure.output)
 
-    async def _passes_with_stand_ins(self) -> bool:
+    async def _passes_with_unmerged_libraries(self) -> bool:
         """Return whether the old pins are the head's only fault. A person may have added a commit since its test."""
         if self._head.commit == self._job.tested_commit or self._job.only_in_workspace:
             return True
-        judgement = await self._judge(CommitJudge(self._tester, self._start, await self._gather_with_stand_ins()))
+        judgement = await self._judge(
+            CommitJudge(self._tester, self._start, await self._gather_with_unmerged_libraries())
+        )
         return judgement.is_acceptable
 
     async def _accept_untestable(self, commit: str) -> PassedTests | None:
         """Accept the failing ``commit`` if the tests never passed outside of a workspace, not even on the base."""
         if not (self._job.only_in_workspace and self._base_without_result):
             return None
-        surroundings = await self._gather_without_stand_ins(commit)
+        surroundings = await self._gather_without_unmerged_libraries(commit)
         return self._describe_pass(Judgement(SuiteRun()), surroundings, commit, only_in_workspace=True)
 
     async def _try_targets(self, outdated: list[OutdatedPin]) -> _TestedMove:
@@ -284,7 +290,7 @@ class _PinJobRun:
         shared = {sibling.remote.id for sibling in self._all_siblings}
         served = [goal for goal in goals if goal.pinned.sibling.remote.id in shared]
         surroundings = await gather_for_goals(self._parts, job.repository, start, self._siblings, served)
-        # A library that was merged by hand may have had no rehearsal.
+        # A library that was merged by hand may have had no test install.
         if failure := await check_library_sources(self._tester, start, surroundings, [goal.pinned for goal in served]):
             raise PinCommandFailed(failure.label, failure.output)
         patch = job.tried_locks.all_moved if is_complete else job.tried_locks.some_kept

@@ -1,4 +1,4 @@
-"""Lets the reviewer compare the pull requests of a joint run with its plan, and reports the findings."""
+"""Lets the reviewer compare the pull requests of a shared run with its plan, and reports the findings."""
 
 import asyncio
 from copy import replace

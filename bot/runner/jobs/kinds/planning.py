@@ -5,7 +5,7 @@ from bot.runner.jobs.session import JobSession
 from bot.runner.parts import RunnerEvent
 from bot.runner.reading.agent import ReadingAgent
 from bot.runner.reading.attachments import load_attachments
-from bot.runner.reading.proposal_writer import ProposalWriter
+from bot.runner.reading.draft_writer import SplitDraftWriter
 
 
 async def run_job(session: JobSession) -> None:
@@ -20,7 +20,7 @@ async def run_job(session: JobSession) -> None:
             )
         agent = ReadingAgent(parts.workspaces.git, session.job.seconds, session.job.dollars)
         session.count_agent(agent)
-        writer = ProposalWriter(parts, job, agent, session.job.lease, attachments)
+        writer = SplitDraftWriter(parts, job, agent, session.job.lease, attachments)
         while True:
             await session.report(await writer.carry_out(session.read_input(PlanningInput).step))
             if not await session.wait_for_input():

@@ -1,4 +1,4 @@
-"""Takes the work of a dropped issue out of a joint pull request, tests the rest, and mends the description.
+"""Takes the work of a dropped issue out of a shared pull request, tests the rest, and fixes the description.
 
 Each try begins with what the branch has now, so it may be killed at any moment, and repeated.
 """
@@ -28,7 +28,7 @@ from bot.runner.libraries.siblings import SiblingFetcher, SiblingsUnavailable
 from bot.runner.libraries.surroundings import gather_surroundings
 from bot.runner.local_files.supply import supply_local_files
 from bot.runner.parts import RunnerEvent
-from bot.runner.publishing.joint_description import strike_issue_section
+from bot.runner.publishing.shared_description import strike_issue_section
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.judging import CommitJudge
 from bot.runner_api.drops import ReportRevert, RevertJob, RevertOutcome

@@ -24,7 +24,7 @@ from bot.runner.testing.baselines import run_suite_on_base
 from bot.runner.testing.commit_tests import CommitTester
 from bot.runner.testing.judging import CommitJudge, Judgement
 from bot.runner.testing.results import SuiteRun
-from bot.runner_api.merge_tests import MAX_NAMED_FAILURES, ReportUserTest, UserTestJob
+from bot.runner_api.merge_tests import MAX_NAMED_FAILURES, DependentTestJob, ReportDependentTest
 from bot.runner_api.siblings import SiblingRepository
 
 _CHECKOUT_NAME = "user"
@@ -38,16 +38,16 @@ class _NotComparable(Exception):
 async def run_job(session: JobSession) -> None:
     """Test the user once, and report the outcome to the bot and the operator. Raises Outage and OSError."""
     parts = session.parts
-    job = session.read_input(UserTestJob)
+    job = session.read_input(DependentTestJob)
     files = parts.folder.get_issue_files(job.pull_request)
     async with use_pull_files(session, job):
         try:
-            report = await _test_user(job, CommitTester(parts, files, files.log))
+            report = await _test_dependent(job, CommitTester(parts, files, files.log))
         except JobOutdated:
             return
         except (CannotStart, CommitsConflict, _NotComparable) as error:
             add_to_log(files.log, f"{job.user.repository} is not checked. {error}")
-            report = ReportUserTest("base-fails")
+            report = ReportDependentTest("base-fails")
     if await session.report(report):
         outcome = _OUTCOME_TEXTS.get(report.outcome, "is not checked")
         if report.unchecked_commands:
@@ -55,10 +55,10 @@ async def run_job(session: JobSession) -> None:
         parts.report(RunnerEvent(event="notice", detail=f"With {job.pull_request}, {job.user.repository} {outcome}."))
 
 
-async def _test_user(job: UserTestJob, tester: CommitTester) -> ReportUserTest:
+async def _test_dependent(job: DependentTestJob, tester: CommitTester) -> ReportDependentTest:
     parts = tester.parts
     if not parts.profile.test_commands_for(job.user.repository):
-        return ReportUserTest("no-command")
+        return ReportDependentTest("no-command")
     fetcher = SiblingFetcher(parts, job.user.repository, is_quiet=True)
     merger = HeadMerger(parts, job.heads, tester.log)
 
@@ -67,18 +67,18 @@ async def _test_user(job: UserTestJob, tester: CommitTester) -> ReportUserTest:
             raise _NotComparable(f"The runner's token cannot read {repository.repository}.")
         return await merger.add_unmerged_work(copy)
 
-    user = await fetch_with_merges(job.user)
+    dependent = await fetch_with_merges(job.user)
     libraries = [await fetch_with_merges(library) for library in job.libraries]
     siblings = await fetcher.fetch((), only_merged=True)
-    surroundings = await _surround_with_libraries(parts, job, user, libraries, siblings)
-    base = BaseCommit(user.repository, user.remote, user.remote.base_branch, user.commit)
+    surroundings = await _surround_with_libraries(parts, job, dependent, libraries, siblings)
+    base = BaseCommit(dependent.repository, dependent.remote, dependent.remote.base_branch, dependent.commit)
     base = await supply_local_files(parts, base, siblings=(*libraries, *siblings))
     target = CheckoutTarget(_CHECKOUT_NAME, base.branch, base.commit, base)
-    linked = await gather_surroundings(parts, user.repository, user.remote, user.commit, libraries)
+    linked = await gather_surroundings(parts, dependent.repository, dependent.remote, dependent.commit, libraries)
     failure = await check_library_sources(tester, target, linked, linked.stand_ins)
     if failure and failure.is_for_namesake:
         name = "a source that the library names, and this user lacks"
-        return ReportUserTest("failed", files=tuple(merger.files), new_failures=(name,), new_failure_count=1)
+        return ReportDependentTest("failed", files=tuple(merger.files), new_failures=(name,), new_failure_count=1)
     if failure:
         # The user's own installer must not run, since nothing has shown that it would take no namesake.
         judgement = Judgement(SuiteRun(set_up_failure=failure))
@@ -92,7 +92,7 @@ async def _test_user(job: UserTestJob, tester: CommitTester) -> ReportUserTest:
     if fails_alike or (base_run and base_run.set_up_failure):
         raise _NotComparable("Its set-up fails without the change too.")
     failures = judgement.name_new_failures()
-    return ReportUserTest(
+    return ReportDependentTest(
         outcome="failed" if failures else "passed",
         files=tuple(merger.files),
         has_stand_ins=bool(surroundings.stand_ins),
@@ -103,17 +103,28 @@ async def _test_user(job: UserTestJob, tester: CommitTester) -> ReportUserTest:
 
 
 async def _surround_with_libraries(
-    parts: RunnerParts, job: UserTestJob, user: Sibling, libraries: Sequence[Sibling], siblings: Sequence[Sibling]
+    parts: RunnerParts,
+    job: DependentTestJob,
+    dependent: Sibling,
+    libraries: Sequence[Sibling],
+    siblings: Sequence[Sibling],
 ) -> Surroundings:
-    """Gather the surroundings in which ``user`` gets ``libraries``, beside its usual ``siblings``."""
+    """Gather the surroundings in which ``dependent`` gets ``libraries``, beside its usual ``siblings``."""
     # Without pull requests, none of the usual siblings stands in.
     copies = {sibling.name: replace(sibling, pull_numbers=()) for sibling in siblings}
     copies |= {library.name: library for library in libraries if job.has_unmoved_pins or library.name in copies}
     surroundings = await gather_surroundings(
-        parts, user.repository, user.remote, user.commit, [*copies.values()], with_stand_ins=job.has_unmoved_pins
+        parts,
+        dependent.repository,
+        dependent.remote,
+        dependent.commit,
+        [*copies.values()],
+        with_stand_ins=job.has_unmoved_pins,
     )
-    projects = [(copy.remote, await read_project_files(copy.clone.git, copy.commit)) for copy in (user, *libraries)]
-    dependencies = await fetch_git_dependencies(parts, user.repository, projects)
+    projects = [
+        (copy.remote, await read_project_files(copy.clone.git, copy.commit)) for copy in (dependent, *libraries)
+    ]
+    dependencies = await fetch_git_dependencies(parts, dependent.repository, projects)
     for library in libraries:
         # What is merged into the base reaches the default branch later, without another test.
         remote = library.remote

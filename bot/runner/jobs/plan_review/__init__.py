@@ -1,1 +1,1 @@
-"""Has a reviewer hold the pull requests of a complete joint run against its plan. Nothing is published."""
+"""Has a reviewer hold the pull requests of a complete shared run against its plan. Nothing is published."""

@@ -176,7 +176,7 @@ class EarlierTestsChecker:
             return check
         failures = compare_runs(on_base, run).new_failures
         commands_of_base = {row.command for row in on_base.commands}
-        # Earlier commits of the branch may have mended the base, or have added a project that it lacks.
+        # Earlier commits of the branch may have fixed the base, or have added a project that it lacks.
         if not any(row.run.command in commands_of_base for row in failures) and (
             on_parent := await self.run_suite(before)
         ):

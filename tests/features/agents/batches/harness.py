@@ -4,12 +4,12 @@ from copy import replace
 
 from msgspec import convert
 
-from bot.features.agents.proposals.comment import parse_proposal
+from bot.features.agents.split_drafts.comment import parse_split_draft
 from bot.features.plans.drafts.table import OPEN_DRAFTS
-from bot.record.looks import LOOK_KIND, CopyState, Sighting
 from bot.record.plain import to_plain
+from bot.record.previews import PREVIEW_KIND, CopyState, Sighting
 from bot.runner_api.jobs import OfferedProfile, ReportJob, TakeJob
-from bot.runner_api.looks import LookInput, LookReport
+from bot.runner_api.previews import PreviewInput, PreviewReport
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from tests.features.agents.claims.harness import MINUTE
 from tests.features.agents.runs.run_harness import PROFILE, RunHarness
@@ -51,22 +51,22 @@ class LookHarness(RunHarness):
         return self.list_reply_texts(self.plan)[-1].replace("\\", "")
 
     def _answer_look(self):
-        profile = OfferedProfile(name=PROFILE, works_for=EVERYBODY, kinds=(LOOK_KIND,))
+        profile = OfferedProfile(name=PROFILE, works_for=EVERYBODY, kinds=(PREVIEW_KIND,))
         job = self.ask(TakeJob(runner="laptop", profiles=(profile,))).job
-        order = convert(job.order.content, LookInput)
+        order = convert(job.order.content, PreviewInput)
         source = order.question.copy and replace(order.question.copy, commit=COMMIT)
-        self.ask(ReportJob(lease=job.lease, result=to_plain(LookReport(source=source))))
+        self.ask(ReportJob(lease=job.lease, result=to_plain(PreviewReport(source=source))))
         usual = Sighting(0, copy_state=CopyState.MISSING, change="new", diff="+all") if source else Sighting(0)
         for target in order.targets:
             name = target.name.partition("/")[2]
             self.looked_at.append(name)
             sighting = replace(self.sightings.get(name, usual), repo=target.repo)
-            self.ask(ReportJob(lease=job.lease, result=to_plain(LookReport(sighting=sighting))))
+            self.ask(ReportJob(lease=job.lease, result=to_plain(PreviewReport(sighting=sighting))))
 
     def list_entries(self):
         """List the repositories of each entry of the open proposal, and whether it is ticked."""
         (draft,) = OPEN_DRAFTS.of(self.state).values()
-        proposal = parse_proposal(self.log_calls.ports.history.get_text(draft.body))
+        proposal = parse_split_draft(self.log_calls.ports.history.get_text(draft.body))
         ticked = [(issue.repository, True) for issue in proposal.issues]
         return ticked + [(issue.repository, False) for issue in proposal.unticked_issues]
 

@@ -9,8 +9,8 @@ from bot.features.agents.batches.copy_names import WrittenSource, parse_source
 from bot.features.agents.batches.survey import TEXTS
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.lab.sandbox import acts
-from bot.record.looks import COPY_PROFILE, CopyState, NamedPaths, Sighting
-from bot.state.feature_tables.orders import ORDERS
+from bot.record.previews import COPY_PROFILE, CopyState, NamedPaths, Sighting
+from bot.state.feature_tables.recurring_changes import RECURRING_CHANGES
 from tests.dashboard.visitor import sign_in_with_key
 from tests.features.agents.batches.harness import COMMIT, COPY, LOOK, LookHarness, sight_change, sight_copy
 
@@ -153,10 +153,10 @@ def test_order_is_given_without_any_issue_and_only_where_its_approver_may_write(
     assert "repeats this each week" in harness.tell(f"{COPY} --every week")
 
     assert "shop-0: You may not write" in harness.tell("/ecos approve", by="tom")
-    assert not ORDERS.of(harness.state)
+    assert not RECURRING_CHANGES.of(harness.state)
     harness.tell("/ecos approve")
 
-    (order,) = ORDERS.of(harness.state).values()
+    (order,) = RECURRING_CHANGES.of(harness.state).values()
     assert (len(order.repos), order.copy.path, harness.list_requests()) == (2, "hooks/pre-commit", {})
 
 
@@ -165,7 +165,7 @@ def test_edit_cannot_add_an_order_that_nobody_asked_for():
     harness.tell(LOOK)
     harness.edit_proposal("- [x] N1", "```\nevery: day\nscript: chore\nrepository: shop-0\n```\n\n- [x] N1")
     harness.tell("/ecos approve")
-    assert ([*harness.list_requests()], [*ORDERS.of(harness.state)]) == (["shop-0#1"], [])
+    assert ([*harness.list_requests()], [*RECURRING_CHANGES.of(harness.state)]) == (["shop-0#1"], [])
 
 
 @pytest.mark.slow
@@ -175,7 +175,7 @@ def test_repository_whose_look_fails_is_in_an_order_only_if_a_person_has_chosen_
     assert "the look failed there (1): shop-4" in harness.tell(f"{COPY} {choice} --every week")
     harness.tell("/ecos approve")
 
-    (order,) = ORDERS.of(harness.state).values()
+    (order,) = RECURRING_CHANGES.of(harness.state).values()
     assert len(order.repos) == count
 
 

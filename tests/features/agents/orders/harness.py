@@ -10,13 +10,13 @@ from bot.features.oversight.awareness.needs import NeedKind
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
 from bot.record.clients import AgentAttemptEnding
-from bot.record.looks import COPY_PROFILE, LOOK_KIND, CopyState, Sighting
 from bot.record.plain import to_plain
+from bot.record.previews import COPY_PROFILE, PREVIEW_KIND, CopyState, Sighting
 from bot.runner_api import runs
 from bot.runner_api.jobs import OfferedProfile, ReportJob, TakeJob
-from bot.runner_api.looks import LookInput, LookReport
+from bot.runner_api.previews import PreviewInput, PreviewReport
 from bot.state.feature_tables.batches import BATCH_ISSUES
-from bot.state.feature_tables.orders import ORDERS
+from bot.state.feature_tables.recurring_changes import RECURRING_CHANGES
 from tests.features.agents.claims.harness import MINUTE
 from tests.features.agents.runs.run_harness import PROFILE, RunHarness
 from tests.features.oversight.awareness.needs_harness import read_needs, view
@@ -65,7 +65,7 @@ class OrderHarness(RunHarness):
 
     @property
     def order(self):
-        return ORDERS.of(self.state).get(self.get_item_id(self.plan))
+        return RECURRING_CHANGES.of(self.state).get(self.get_item_id(self.plan))
 
     def settle(self):
         self.wait(self.patience)
@@ -95,19 +95,19 @@ class OrderHarness(RunHarness):
 
     def has_look(self):
         posted = self.log_calls.ports.job_board.posted
-        return self.has_runner and any(one.job.kind == LOOK_KIND and not one.failure for one in posted)
+        return self.has_runner and any(one.job.kind == PREVIEW_KIND and not one.failure for one in posted)
 
     def take_look(self):
-        profile = OfferedProfile(name=PROFILE, works_for=EVERYBODY, kinds=(LOOK_KIND,))
+        profile = OfferedProfile(name=PROFILE, works_for=EVERYBODY, kinds=(PREVIEW_KIND,))
         return self.ask(TakeJob(runner="laptop", profiles=(profile,))).job
 
     def answer_look(self):
         job = self.take_look()
-        order = convert(job.order.content, LookInput)
+        order = convert(job.order.content, PreviewInput)
         self.looks.append(order)
         source = order.question.copy and replace(order.question.copy, commit=self.source_commit)
         sightings = (self._build_sighting(target, is_copy=bool(source)) for target in order.targets)
-        for report in (LookReport(source=source), *(LookReport(sighting=sighting) for sighting in sightings)):
+        for report in (PreviewReport(source=source), *(PreviewReport(sighting=sighting) for sighting in sightings)):
             self.ask(ReportJob(lease=job.lease, result=to_plain(report)))
         if self.crash_after_look is not None:
             self.course = replace(self.course, crashes=frozenset({len(self.effects) + self.crash_after_look}))
@@ -170,5 +170,5 @@ class OrderHarness(RunHarness):
         return len([*self.iter_app_writes()])
 
     def read_brief(self):
-        entries = (entry for entry in read_needs(self) if entry.rule is NeedKind.ORDER)
+        entries = (entry for entry in read_needs(self) if entry.rule is NeedKind.RECURRING_CHANGE)
         return "\n".join(describe_entry(entry, view(self)) for entry in entries).replace("\\", "")

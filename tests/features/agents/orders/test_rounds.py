@@ -6,9 +6,9 @@ from bot.basics.vocabulary import HOUR, Permission, Visibility
 from bot.features.agents.runs.turn import TurnCause
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
-from bot.record.looks import COPY_PROFILE
+from bot.record.previews import COPY_PROFILE
 from bot.runner_api import runs
-from bot.state.feature_tables.orders import OmissionReason
+from bot.state.feature_tables.recurring_changes import OmissionReason
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from tests.dashboard.visitor import sign_in_with_key
 from tests.features.agents.claims.harness import MINUTE

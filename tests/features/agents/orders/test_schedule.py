@@ -3,9 +3,9 @@
 import pytest
 
 from bot.basics.vocabulary import DAY, HOUR, Instant
-from bot.features.agents.orders.schedule import compute_due_time, compute_retry_time
+from bot.features.agents.recurring_changes.schedule import compute_due_time, compute_retry_time
 from bot.record.draft import RepeatPeriod
-from bot.state.feature_tables.orders import RoundOutcome
+from bot.state.feature_tables.recurring_changes import OccurrenceOutcome
 
 GIVEN_AT = Instant(100 * DAY + 9 * HOUR)
 MINUTE = 60_000
@@ -27,12 +27,12 @@ def test_round_keeps_the_hour_of_the_approval(period, now, due):
 @pytest.mark.parametrize(
     ("outcome", "failures", "pause"),
     [
-        (RoundOutcome.LOOK_FAILED, 1, 2 * MINUTE),
-        (RoundOutcome.LOOK_FAILED, 3, 8 * MINUTE),
-        (RoundOutcome.LOOK_FAILED, 10, 2 * HOUR),
-        (RoundOutcome.QUIET, 1, 2 * MINUTE),
-        (RoundOutcome.QUIET, 2, 64 * MINUTE),
-        (RoundOutcome.QUIET, 3, 2048 * MINUTE),
+        (OccurrenceOutcome.PREVIEW_FAILED, 1, 2 * MINUTE),
+        (OccurrenceOutcome.PREVIEW_FAILED, 3, 8 * MINUTE),
+        (OccurrenceOutcome.PREVIEW_FAILED, 10, 2 * HOUR),
+        (OccurrenceOutcome.QUIET, 1, 2 * MINUTE),
+        (OccurrenceOutcome.QUIET, 2, 64 * MINUTE),
+        (OccurrenceOutcome.QUIET, 3, 2048 * MINUTE),
     ],
 )
 def test_pause_before_another_try_grows_and_is_limited_if_the_whole_round_failed(outcome, failures, pause):

@@ -4,8 +4,8 @@ import pytest
 
 from bot.basics.vocabulary import RepoName
 from bot.crews.port import Finished
-from bot.crews.proposal import MAX_PROPOSED_ISSUES, LeftOut, LeftOutKind, Proposal
 from bot.crews.split.planner_task import describe_plan
+from bot.crews.split_draft import MAX_PROPOSED_ISSUES, LeftOut, LeftOutKind, SplitDraft
 from bot.dashboard.starting.typed_plan import TYPED_PLAN_ROUTE
 from bot.lab.sandbox import acts
 from bot.record.draft import DraftAuthorKind
@@ -54,7 +54,7 @@ async def test_plan_in_any_language_is_one_issue(tmp_path, capfd):
 def split_with_kind(kind, file="theme.css"):
     """Split a sentence for which the planner proposes no issue. Return the harness and the master issue."""
     left_out = (LeftOut("dark mode", "See the theme.", kind, (f"Vault:{file}",)),) if kind else ()
-    finished = Finished((), DraftAuthorKind.CREW, proposal=Proposal((), left_out))
+    finished = Finished((), DraftAuthorKind.CREW, proposal=SplitDraft((), left_out))
 
     def crew(job):
         assert "gerivdb/Vault" in describe_plan(job.brief, "")["plan"].values()

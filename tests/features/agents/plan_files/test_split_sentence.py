@@ -13,7 +13,7 @@ from bot.cli.plans.sentence_argument import is_sentence_argument
 from bot.config.folder import get_dashboard_address_path
 from bot.config.variables import get_data_dir
 from bot.features.agents.plan_files.typed_text import build_typed_plan_text, clean_typed_text
-from bot.features.agents.proposals.repositories import find_named_repositories, read_given_names
+from bot.features.agents.split_drafts.repositories import find_named_repositories, read_given_names
 from bot.lab.runs.lab import OWNER, shop
 from bot.lab.sandbox import acts
 from tests.features.agents.plan_files.harness import open_shop

@@ -7,13 +7,13 @@ import pytest
 
 from bot.basics.vocabulary import Visibility
 from bot.crews.port import Finished
-from bot.crews.proposal import Passage, Proposal
+from bot.crews.split_draft import Passage, SplitDraft
 from bot.features.agents.plan_files.arguments import FileConfirmed, FileNamed
 from bot.features.agents.plan_files.defusing import defuse_markdown
 from bot.features.agents.plan_files.master_issue import PlanFile
 from bot.features.agents.plan_files.open_work import require_work
 from bot.features.agents.plan_files.plan_text import build_plan_text
-from bot.features.agents.proposals.passages.tables import STORED_FILES
+from bot.features.agents.split_drafts.passages.tables import STORED_FILES
 from bot.github.writes.marker import hash_text
 from bot.lab.sandbox import acts
 from bot.record.draft import DraftAuthorKind
@@ -45,7 +45,7 @@ class World(AgentHarness, SplitHarness):
 
     def plan(self, job):
         self.planned_text = job.brief.text
-        return (), Finished((), DraftAuthorKind.CREW, proposal=Proposal((MEASURE,), ()))
+        return (), Finished((), DraftAuthorKind.CREW, proposal=SplitDraft((MEASURE,), ()))
 
     def split(self, text):
         local = build_plan_text("speed.md", text)

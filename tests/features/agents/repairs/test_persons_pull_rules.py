@@ -10,11 +10,11 @@ from bot.features.agents.claims.inbounds import WorkCalled, WorkCallVerb
 from bot.features.agents.claims.of_repairs.rules import begin_repair, finish_repair
 from bot.features.agents.claims.rules import evaluate_work_call, find_status_refusal
 from bot.features.agents.repairs.persons_pulls import PersonsPullSeen, PushObstacle, PushRefused
-from bot.features.agents.repairs.remarks import RemarksSubmitted, SentRemark, decide_remarks
+from bot.features.agents.repairs.sent_feedback import FeedbackSubmitted, SentFeedback, decide_feedback
 from bot.features.agents.repairs.tracking import track_repairs
-from bot.features.agents.runs.joint_rules import build_retest_request
 from bot.features.agents.runs.merge_test_facts import MergeTestCalled, decide_merge_test
 from bot.features.agents.runs.service.jobs.pins import _find_due_pins
+from bot.features.agents.runs.shared_run_rules import build_retest_request
 from bot.features.pulls.merging.request.repair_advice import may_offer_repair
 from bot.orchestrator.rules.command import handle_commands
 from bot.record.inbound import CommentWritten, DashboardCommandSubmitted
@@ -28,11 +28,11 @@ from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion, find_open_question
 from bot.state.feature_tables.merge_tests import MergeTest, MergeTestOutcome
 from bot.state.feature_tables.merges import MERGE_REQUESTS, LibraryPin, MergeRequest, RequestedPull
-from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests, UsedStandIn
+from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests, UsedUnmergedLibrary
 from bot.state.feature_tables.repair_causes import find_pull_to_repair, list_repair_causes
 from bot.state.feature_tables.repairs import REPAIRS, RepairState, Request, get_repair_state, is_persons_pull
+from bot.work.plan_feedback import find_pull_for_plan_feedback
 from bot.work.status import WorkModel
-from bot.work.wishes import find_pull_for_wish
 from tests.state.harness import (
     ANNA,
     API,
@@ -54,7 +54,7 @@ CODER = ClaimHolder("coder", instance="one")
 ASKED = RepairState(requests=(Request("asked:1", NOW, allows_push=True),))
 SOUND = PersonsPullSeen(PULL, None)
 COMMAND = DashboardCommandSubmitted(PULL, BOB, ("repair",))
-REMARKS = RemarksSubmitted(PULL, BOB, (SentRemark(Span("words", 0, 5), None, None, None),))
+REMARKS = FeedbackSubmitted(PULL, BOB, (SentFeedback(Span("words", 0, 5), None, None, None),))
 BOTH_WAYS = pytest.mark.parametrize("inbound", [COMMAND, REMARKS], ids=["command", "remarks"])
 
 
@@ -66,7 +66,7 @@ def build_pull_state(*rows):
 
 def ask(state, inbound, right=Permission.WRITE, details=(SOUND,)):
     """Return the messages for ``inbound``, and whether an agent may begin after it."""
-    decide = decide_remarks if inbound is REMARKS else handle_commands
+    decide = decide_feedback if inbound is REMARKS else handle_commands
     facts = decide(inbound, build_situation(state, {(inbound.by, API): right}, details)).facts
     return facts[-1].messages, find_pull_to_repair(PULL, apply_facts(state, facts)) == PULL
 
@@ -105,7 +105,7 @@ def test_request_at_the_issue_is_for_its_pull_request_and_the_planner_reaches_no
     assert ask(build_pull_state(), replace(COMMAND, item=ISSUE)) == ((), True)
     state = build_pull_state((REPAIRS, PULL, ASKED))
     assert find_pull_to_repair(ISSUE, state) is None
-    assert find_pull_for_wish(ISSUE, state) is None
+    assert find_pull_for_plan_feedback(ISSUE, state) is None
 
 
 def test_after_its_repair_the_pull_request_is_the_persons_and_nothing_starts_an_agent():
@@ -150,7 +150,7 @@ def test_views_offer_no_repair_of_a_fork_or_a_bot(head, author, is_offered):
 
 @pytest.mark.parametrize(("is_merging", "is_due"), [(False, False), (True, True)])
 def test_pin_that_a_repair_has_left_moves_only_for_a_request_to_merge(is_merging, is_due):
-    stand_in = UsedStandIn(LibraryPin(WEB, "npm", "web", PinKind.RELEASE), ())
+    stand_in = UsedUnmergedLibrary(LibraryPin(WEB, "npm", "web", PinKind.RELEASE), ())
     tests = PullTests((CommitResult("head", "base", "coder", stand_ins=(stand_in,)),))
     merge = (MERGE_REQUESTS, PULL, MergeRequest(ANNA, NOW, (RequestedPull(PULL, "head", "main"),)))
     state = build_pull_state((AGENT_RUNS, PULL, Run(NOW)), (PULL_TESTS, PULL, tests), *[merge] * is_merging)

@@ -19,8 +19,8 @@ from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason, Ru
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import CLAIMS, MARKS, TERMINAL_HOLDER, Claim, ClaimHolder, ClaimStage, StoredMarks
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JointRunMember
 from bot.state.feature_tables.repairs import REPAIRS, RepairState, Request, get_repair_state
+from bot.state.feature_tables.shared_runs import SHARED_RUN_MEMBERS, SharedRunMember
 from bot.work.status import WorkModel
 from tests.api.caller_harness import AccessHarness, build_agent_rows
 from tests.state.harness import (
@@ -175,7 +175,7 @@ async def test_agent_is_offered_a_repair_only_if_it_may_work_at_the_issue_and_th
 
 @pytest.mark.parametrize("is_runner", [True, False])
 def test_only_a_runner_repairs_a_pull_request_that_builds_on_an_unmerged_one(is_runner):
-    member = JointRunMember(OTHER_ISSUE, 10, needs=(IssueId(DOCS, 9),), pull=PULL)
-    work = WorkModel(build_pull_state((JOINT_RUN_MEMBERS, ISSUE, member)), lambda _: True, NOW)
+    member = SharedRunMember(OTHER_ISSUE, 10, needs=(IssueId(DOCS, 9),), pull=PULL)
+    work = WorkModel(build_pull_state((SHARED_RUN_MEMBERS, ISSUE, member)), lambda _: True, NOW)
     call = WorkCalled(ISSUE, WorkCallVerb.CLAIM, MAKER, pull=PULL)
     assert (find_status_refusal(call, work, is_runner=is_runner) is None) is is_runner

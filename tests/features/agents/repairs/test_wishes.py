@@ -11,7 +11,7 @@ from tests.features.agents.repairs.repair_harness import ISSUE, NUMBER, PULL, WA
 
 pytestmark = pytest.mark.slow
 
-WISH = "round half to even, as in #3"
+PLAN_FEEDBACK = "round half to even, as in #3"
 
 
 @pytest.fixture
@@ -58,47 +58,47 @@ def test_repair_command_with_a_bare_number_suggests_the_issue_reference(words, m
 
 @pytest.mark.parametrize(("thread", "item"), [(ISSUE, ""), ("FLUENCE#20", f"gerivdb/{ISSUE}")])
 def test_repair_instructions_written_on_an_issue_are_listed_with_the_reviews(shift, thread, item):
-    shift.comment_and_settle("anna", thread, f"Not for the agent.\n/ecos repair {item} {WISH}")
+    shift.comment_and_settle("anna", thread, f"Not for the agent.\n/ecos repair {item} {PLAN_FEEDBACK}")
     assert shift.repairs() == ["repair-requested"]
-    assert read_reviews(shift) == [("anna", "maintainer", WISH)]
+    assert read_reviews(shift) == [("anna", "maintainer", PLAN_FEEDBACK)]
 
 
 @pytest.mark.parametrize(
     "act",
     [
-        acts.Comment("anna", WAZAA, NUMBER, f"/ecos repair {WISH}"),
-        acts.Review("anna", WAZAA, NUMBER, f"/ecos repair {WISH}"),
-        acts.Review("anna", WAZAA, NUMBER, f"/ecos repair {WISH}", at_line=True),
+        acts.Comment("anna", WAZAA, NUMBER, f"/ecos repair {PLAN_FEEDBACK}"),
+        acts.Review("anna", WAZAA, NUMBER, f"/ecos repair {PLAN_FEEDBACK}"),
+        acts.Review("anna", WAZAA, NUMBER, f"/ecos repair {PLAN_FEEDBACK}", at_line=True),
     ],
     ids=["comment", "review", "line"],
 )
 def test_repair_instructions_written_on_the_pull_request_are_listed_once(shift, act):
     shift.do(act)
     assert shift.repairs() == ["repair-requested"]
-    assert read_reviews(shift) == [("anna", "maintainer", f"/ecos repair {WISH}")]
+    assert read_reviews(shift) == [("anna", "maintainer", f"/ecos repair {PLAN_FEEDBACK}")]
 
 
 def test_repair_instructions_from_the_terminal_are_kept_until_the_repair_is_done(shift):
-    shift.run_terminal_command("repair", PULL, *WISH.split())
+    shift.run_terminal_command("repair", PULL, *PLAN_FEEDBACK.split())
     shift.run_terminal_command("repair", ISSUE, "Add a test.\nAnd a line in the manual.")
     shift.crash_and_restart()
     shift.settle()
     assert shift.repairs() == ["repair-requested"]
     assert read_reviews(shift) == [
         ("root", "maintainer", "Add a test.\nAnd a line in the manual."),
-        ("root", "maintainer", WISH),
+        ("root", "maintainer", PLAN_FEEDBACK),
     ]
     shift.finish()
     assert (read_reviews(shift), shift.repairs()) == ([], [])
 
 
 def test_repair_instructions_are_removed_when_their_comment_is_deleted(shift):
-    comment = shift.comment("anna", ISSUE, f"/ecos repair {WISH}")
+    comment = shift.comment("anna", ISSUE, f"/ecos repair {PLAN_FEEDBACK}")
     shift.settle()
     shift.do(acts.DeleteComment("anna", comment))
     assert read_reviews(shift) == []
 
 
 def test_repair_instructions_written_by_an_agent_have_the_origin_agent(shift):
-    shift.comment_and_settle("renobot", ISSUE, f"/ecos repair {WISH}")
+    shift.comment_and_settle("renobot", ISSUE, f"/ecos repair {PLAN_FEEDBACK}")
     assert [origin for _, origin, _ in read_reviews(shift)] == ["agent"]

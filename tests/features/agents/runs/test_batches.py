@@ -9,12 +9,12 @@ import pytest
 
 from bot.basics.vocabulary import Language, RepoName
 from bot.crews.port import Finished
-from bot.crews.proposal import Proposal
-from bot.features.agents.proposals.comment import parse_proposal
-from bot.features.agents.proposals.facts import SplitPart, list_awaited_parts
+from bot.crews.split_draft import SplitDraft
 from bot.features.agents.runs.comment.feature import render_run_comment
 from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.split.editing import write_fields
+from bot.features.agents.split_drafts.comment import parse_split_draft
+from bot.features.agents.split_drafts.facts import SplitPart, list_awaited_parts
 from bot.features.oversight.preflight.write_limit import check_write_limit
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.features.pulls.merging.request.arguments import ListMerge
@@ -200,7 +200,7 @@ def test_dashboard_gives_a_sentence_for_several_repositories_to_a_script():
     assert 'name="N1.script"' in html
     assert "Edit this before you approve" not in html
     text = view(harness).words(OPEN_DRAFTS.of(harness.state)[page.rpartition("/")[2]].body)
-    [entry] = parse_proposal(write_fields(text, {"N1.script": "tag"}, Language.FRENCH)).issues
+    [entry] = parse_split_draft(write_fields(text, {"N1.script": "tag"}, Language.FRENCH)).issues
     assert (entry.repository, entry.script) == ("WAZAA, FLUENCE", "tag")
 
 
@@ -215,7 +215,7 @@ def test_dashboard_names_the_nearest_language_and_keeps_a_search_as_it_was_typed
 
 def test_planners_entry_for_two_repositories_waits_for_the_library():
     users = replace(FIRST, key="N2", repository="WAZAA, ECOYSTEM", title="Use the new rates", needs=("N1",), lines=())
-    harness = start_with_crew_answer(Finished((), DraftAuthorKind.CREW, proposal=Proposal((FIRST, users), ())))
+    harness = start_with_crew_answer(Finished((), DraftAuthorKind.CREW, proposal=SplitDraft((FIRST, users), ())))
 
     harness.tell("/ecos approve")
 

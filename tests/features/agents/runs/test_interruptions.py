@@ -22,10 +22,10 @@ from bot.state.feature_tables.approvals import APPROVALS, EDITS, AgentWorkApprov
 from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason, Run
 from bot.state.feature_tables.claims import CLAIMS, Claim
 from bot.state.feature_tables.holds import QUESTIONS, AgentQuestion
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JointRunMember
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, RequestedPull
 from bot.state.feature_tables.removed_work import REMOVED_WORK, RemovedWork
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, RunRequest
+from bot.state.feature_tables.shared_runs import SHARED_RUN_MEMBERS, SharedRunMember
 from bot.state.feature_tables.standing_back import RIVAL, SINGLE_ROW_KEY, RivalInstallation
 from bot.text.skills import hash_label_as_skill
 from tests.api.caller_harness import AccessHarness, RecordingCalls, build_agent_rows
@@ -155,8 +155,11 @@ def test_issue_that_github_shows_as_edited_unlabelled_or_closed_gets_no_push(cha
 
 
 async def test_attempt_is_stopped_once_the_pull_request_of_its_plan_is_closed():
-    members = {ISSUE: JointRunMember(WEB_ISSUE, 1), OTHER_ISSUE: JointRunMember(WEB_ISSUE, 2, pull=PULL, branch="plan")}
-    rows = ((JOINT_RUN_MEMBERS, *member) for member in members.items())
+    members = {
+        ISSUE: SharedRunMember(WEB_ISSUE, 1),
+        OTHER_ISSUE: SharedRunMember(WEB_ISSUE, 2, pull=PULL, branch="plan"),
+    }
+    rows = ((SHARED_RUN_MEMBERS, *member) for member in members.items())
     state = change_item(add_rows(build_running_state(), *build_agent_rows(), *rows), PULL, state=ItemState.CLOSED)
     interruption = find_interruption(await AccessHarness(state).build_caller(), book())
     assert interruption == (Ending.STOPPED, "the pull request of its plan was closed")

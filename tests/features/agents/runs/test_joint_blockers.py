@@ -4,7 +4,7 @@ import pytest
 
 from bot.lab.sandbox import acts
 from bot.runner_api import runs
-from bot.work.joint import can_begin_in_joint_run, map_issues_to_joint_plans
+from bot.work.shared_runs import can_begin_in_shared_run, map_issues_to_plans_with_shared_runs
 from bot.work.status import build_work_for_readers
 from tests.features.agents.runs.joint_harness import API, JointHarness
 
@@ -25,7 +25,7 @@ def read_work(crew):
 
 
 def can_begin(crew, issue):
-    return can_begin_in_joint_run(crew.get_item_id(issue), crew.get_item_id(crew.plan), read_work(crew))
+    return can_begin_in_shared_run(crew.get_item_id(issue), crew.get_item_id(crew.plan), read_work(crew))
 
 
 def test_joined_blocker_counts_only_while_it_is_wanted_and_needs_nothing_else(crew):
@@ -39,11 +39,11 @@ def test_joined_blocker_counts_only_while_it_is_wanted_and_needs_nothing_else(cr
     crew.edit_body("anna", crew.issue, text)
     assert can_begin(crew, issue)
     assert crew.standing(issue) == "blocked"
-    assert not can_begin_in_joint_run(crew.get_item_id(issue), crew.get_item_id(outside), read_work(crew))
+    assert not can_begin_in_shared_run(crew.get_item_id(issue), crew.get_item_id(outside), read_work(crew))
     crew.comment_and_settle("anna", issue, "/ecos stop")
     assert not can_begin(crew, issue)
     crew.act_and_settle(acts.CloseIssue, "anna", crew.issue, False)
-    assert not read_work(crew).is_work_on_joint_run_branches(crew.get_item_id(crew.issue), crew.get_item_id(crew.plan))
+    assert not read_work(crew).is_work_on_shared_run_branches(crew.get_item_id(crew.issue), crew.get_item_id(crew.plan))
 
 
 def test_sub_plan_has_joined_only_if_it_has_no_work_but_its_joined_parts(crew):
@@ -58,7 +58,7 @@ def test_sub_plan_has_joined_only_if_it_has_no_work_but_its_joined_parts(crew):
         crew.edit_body("anna", sub_plan, text + more)
         assert can_begin(crew, issue) == has_joined, more
     crew.act_and_settle(acts.CloseIssue, "anna", sub_plan, False)
-    assert not read_work(crew).is_work_on_joint_run_branches(crew.get_item_id(sub_plan), crew.get_item_id(crew.plan))
+    assert not read_work(crew).is_work_on_shared_run_branches(crew.get_item_id(sub_plan), crew.get_item_id(crew.plan))
 
 
 def test_running_issue_has_not_joined_although_its_parts_have(crew):
@@ -73,12 +73,12 @@ def test_running_issue_has_not_joined_although_its_parts_have(crew):
 
 def test_only_open_issues_of_an_open_plan_that_runs_together_belong_to_its_run(crew):
     crew.act_and_settle(acts.CloseIssue, "anna", crew.add(API))
-    assert [*map_issues_to_joint_plans(read_work(crew))] == [crew.get_item_id(crew.issue)]
+    assert [*map_issues_to_plans_with_shared_runs(read_work(crew))] == [crew.get_item_id(crew.issue)]
     crew.ask(runs.Together(crew.plan, together=False))
-    assert not map_issues_to_joint_plans(read_work(crew))
+    assert not map_issues_to_plans_with_shared_runs(read_work(crew))
     crew.ask(runs.Together(crew.plan))
     crew.act_and_settle(acts.CloseIssue, "anna", crew.plan)
-    assert not map_issues_to_joint_plans(read_work(crew))
+    assert not map_issues_to_plans_with_shared_runs(read_work(crew))
 
 
 def test_closed_pull_request_holds_all_its_issues_but_the_first(crew):

@@ -15,8 +15,8 @@ from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api.agent_tools import Answer, Ask
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
-from bot.state.feature_tables.joint_runs import list_needed_pulls
-from bot.work.joint import list_unmerged_prerequisites
+from bot.state.feature_tables.shared_runs import list_needed_pulls
+from bot.work.shared_runs import list_unmerged_prerequisites
 from tests.dashboard.visitor import Visitor, parse_form_fields
 from tests.features.agents.runs.joint_harness import API, APP, WEB, JointHarness, get_short_item_name
 from tests.features.agents.runs.run_harness import PROFILE

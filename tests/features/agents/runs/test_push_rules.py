@@ -5,21 +5,21 @@ import pytest
 from bot.basics.record import replace
 from bot.basics.vocabulary import ItemKind, ItemState, Relation
 from bot.features.agents.runs.facts import EndCalled
-from bot.features.agents.runs.joint_facts import MemberChanged
 from bot.features.agents.runs.push_facts import PushAbandoned, PushCalled, PushedWorkFound
 from bot.features.agents.runs.push_rules import decide_push, find_pull_for_pending_push
 from bot.features.agents.runs.rules import decide_runner_call
+from bot.features.agents.runs.shared_run_facts import MemberChanged
 from bot.record.clients import AgentAttemptEnding as Ending
 from bot.state.feature_tables.accounts import get_profile_account
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.bookings import Usage
 from bot.state.feature_tables.claims import CLAIMS, Claim
-from bot.state.feature_tables.joint_runs import JointRunMember
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES, PendingPush
 from bot.state.feature_tables.pull_tests import UNDELIVERED_RESULTS, CommitResult, find_commit_result
 from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS, PushedCommit
 from bot.state.feature_tables.repair_causes import list_open_repair_requests
 from bot.state.feature_tables.repairs import REPAIRS
+from bot.state.feature_tables.shared_runs import SharedRunMember
 from tests.features.agents.runs.booking_harness import (
     LASTING,
     PROFILE,
@@ -153,7 +153,7 @@ def test_attempt_that_has_counted_already_does_not_count_again_when_its_work_is_
 
 @pytest.mark.parametrize("needs", [(), (DOCS_ISSUE,)])
 def test_found_work_that_builds_on_other_work_of_its_plan_is_tested_again(needs):
-    push = PendingPush(PROFILE, RUNNER, TOKEN, member=JointRunMember(OTHER_ISSUE, TOKEN, needs))
+    push = PendingPush(PROFILE, RUNNER, TOKEN, member=SharedRunMember(OTHER_ISSUE, TOKEN, needs))
     state = add_rows(decide(build_running_state(), VANISHED), (PENDING_PUSHES, ISSUE, push))
     facts = decide_push(FOUND, build_situation(state)).facts
     assert next(fact for fact in facts if isinstance(fact, MemberChanged)).member.needs_retest is bool(needs)

@@ -20,9 +20,9 @@ from bot.record.proof import (
 )
 from bot.runner_api.pins import PassedTests, SiblingCommit
 from bot.runner_api.runs import PushedWork
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JointRunMember
 from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS, PushedCommit
 from bot.state.feature_tables.removed_work import REMOVED_WORK, RemovedWork
+from bot.state.feature_tables.shared_runs import SHARED_RUN_MEMBERS, SharedRunMember
 from tests.api.caller_harness import AccessHarness, RecordingCalls, build_agent_rows
 from tests.features.agents.runs.booking_harness import TOKEN, add_pull_to_repair, book
 from tests.state.harness import ISSUE, OTHER_ISSUE, PULL, WEB, WEB_ISSUE, build_state
@@ -39,7 +39,7 @@ FLAGS = (
     "repairs_whole_pull",
 )
 REMOVED = (REMOVED_WORK, ISSUE, RemovedWork(PULL))
-JOINED = [(JOINT_RUN_MEMBERS, issue, JointRunMember(WEB_ISSUE, TOKEN, pull=PULL)) for issue in (ISSUE, OTHER_ISSUE)]
+JOINED = [(SHARED_RUN_MEMBERS, issue, SharedRunMember(WEB_ISSUE, TOKEN, pull=PULL)) for issue in (ISSUE, OTHER_ISSUE)]
 
 
 def prove(outcome="pass", **fields):

@@ -17,11 +17,11 @@ from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.clients import AgentAttemptEnding
 from bot.record.proof import CommitProof, EarlierTestsCheck, EarlierTestsOutcome
 from bot.runner_api import runs
-from bot.state.feature_tables.joint_runs import find_joined_pull
 from bot.state.feature_tables.landings import OWN_MERGES, OwnMerge
 from bot.state.feature_tables.merges import MergeRequest, RequestedPull
 from bot.state.feature_tables.pushed_commits import map_weakening_commits
 from bot.state.feature_tables.removed_work import list_removed_issues
+from bot.state.feature_tables.shared_runs import find_joined_pull
 from bot.text.issue_commits import WHOLE_REPAIR_LINE
 from tests.features.agents.runs.joint_harness import API, WEB, JointHarness, get_short_item_name
 from tests.features.agents.runs.run_harness import WAZAA

@@ -6,7 +6,7 @@ from bot.basics.vocabulary import RepoName, Visibility
 from bot.cli.terminal import Terminal
 from bot.cli.up.command_editor import LocalCommandEditor
 from bot.features.agents.claims.of_repairs.facts import ConflictSeen
-from bot.features.agents.repairs.wishes import WishAccepted
+from bot.features.agents.repairs.plan_feedback import PlanFeedbackAccepted
 from bot.features.agents.runs.comment.feature import render_run_comment
 from bot.features.agents.runs.texts import quote_question
 from bot.features.oversight.awareness.need_texts import describe_entry
@@ -206,7 +206,7 @@ def test_repair_of_a_plan_says_that_its_script_runs_again(is_script):
     harness.approve()
     harness.end(harness.job(), AgentAttemptEnding.CRASHED)
 
-    reply = render_reply((WishAccepted(harness.get_item_id(harness.plan)),), view(harness))
+    reply = render_reply((PlanFeedbackAccepted(harness.get_item_id(harness.plan)),), view(harness))
 
     assert ("script runs again" in reply) == is_script
 

@@ -17,8 +17,8 @@ from bot.state.feature_tables.accounts import get_profile_account
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.holds import find_open_question
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, list_needed_pulls, list_pull_members
 from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS
+from bot.state.feature_tables.shared_runs import SHARED_RUN_MEMBERS, list_needed_pulls, list_pull_members
 from bot.work.merge_dependencies import (
     find_merge_dependencies,
 )
@@ -128,7 +128,7 @@ def test_failed_issue_blocks_only_its_dependents():
     assert crew.end(crew.job(), AgentAttemptEnding.TESTS_FAILED).asked
     other = crew.add(WEB, crew.issue)
     crew.settle()
-    assert crew.get_item_id(second) not in JOINT_RUN_MEMBERS.of(crew.state)
+    assert crew.get_item_id(second) not in SHARED_RUN_MEMBERS.of(crew.state)
     assert get_short_item_name(crew.job()) == other
     assert crew.next(2).job is None
 
@@ -347,7 +347,7 @@ def test_unreported_commit_of_a_killed_runner_counts_in_the_joint_pull_request()
     crew.join(crew.job())
     pull = crew.join(crew.job(lasting=300), reports=False)
     crew.wait(15 * MINUTE)
-    assert JOINT_RUN_MEMBERS.of(crew.state)[crew.get_item_id(second)].pull == crew.get_item_id(pull)
+    assert SHARED_RUN_MEMBERS.of(crew.state)[crew.get_item_id(second)].pull == crew.get_item_id(pull)
 
 
 def test_restarted_runner_resumes_its_joint_attempt():

@@ -2,9 +2,9 @@
 
 import pytest
 
-from bot.features.agents.proposals.facts import SPLITS, Split, SplitPart
 from bot.features.agents.runs.turns.finder import TIME_TO_READ, TurnFinder
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
+from bot.features.agents.split_drafts.facts import SPLITS, Split, SplitPart
 from bot.orchestrator.say.audience import Audience
 from tests.state.harness import ISSUE, NOW, build_state
 

@@ -4,7 +4,7 @@ import json
 
 from bot.basics.vocabulary import RepoName
 from bot.crews.port import Finished
-from bot.crews.proposal import Proposal, ProposedIssue
+from bot.crews.split_draft import ProposedIssue, SplitDraft
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.stories.seed import Identity, seed
 from bot.lab.sandbox.stories.story import parse_story
@@ -37,7 +37,7 @@ class World(ReplicaHarness):
                 question()
             else:
                 self.answers.append(json.loads(await job.ask(question)))
-        return (), Finished((), DraftAuthorKind.CREW, proposal=Proposal(tuple(self.issues), ()))
+        return (), Finished((), DraftAuthorKind.CREW, proposal=SplitDraft(tuple(self.issues), ()))
 
     def write(self, repository, files):
         for path, text in files.items():

@@ -1,11 +1,11 @@
 """Reads the proposed issues and their dependencies from the proposal of a split."""
 
-from bot.features.agents.proposals import comment
+from bot.features.agents.split_drafts import comment
 from tests.features.agents.split.split_harness import HERE
 
 
 def read_issues(world):
-    return comment.parse_proposal(world.list_reply_texts(HERE)[-1]).issues
+    return comment.parse_split_draft(world.list_reply_texts(HERE)[-1]).issues
 
 
 def read_needs(world):

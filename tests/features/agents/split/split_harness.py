@@ -4,7 +4,7 @@ import pytest
 
 from bot.basics.vocabulary import Duration, FactId, RepoName
 from bot.crews.port import CrewRequest, Finished, Step
-from bot.crews.proposal import ProposedIssue
+from bot.crews.split_draft import ProposedIssue
 from bot.lab.sandbox.model.records import Comment, Issue
 from bot.record.policy import Policy
 from bot.work.count import count_plan

@@ -6,11 +6,11 @@ import pytest
 
 from bot.basics.record import replace
 from bot.basics.vocabulary import OPERATOR, Permission, Relation
-from bot.features.agents.proposals.facts import SPLIT_ISSUES, SPLITS, NewDependency, Split, SplitPart
-from bot.features.agents.proposals.texts import SplitMistake, SplitRefused
 from bot.features.agents.split.approval import SplitRead, approve_split, is_split_stale
 from bot.features.agents.split.rights import fetch_write_rights
 from bot.features.agents.split.rules import SplitAdvanced, decide_split_advanced
+from bot.features.agents.split_drafts.facts import SPLIT_ISSUES, SPLITS, NewDependency, Split, SplitPart
+from bot.features.agents.split_drafts.texts import SplitMistake, SplitRefused
 from bot.features.plans.drafts.approved import DraftApproved
 from bot.features.plans.drafts.details import Cited
 from bot.features.plans.drafts.inbounds import DraftJudged

@@ -2,10 +2,10 @@
 
 import pytest
 
-from bot.features.agents.proposals import comment
-from bot.features.agents.proposals.facts import SPLITS
 from bot.features.agents.runs.turns.finder import TurnFinder
 from bot.features.agents.runs.turns.live_facts import NO_LIVE_FACTS
+from bot.features.agents.split_drafts import comment
+from bot.features.agents.split_drafts.facts import SPLITS
 from bot.lab.sandbox import acts
 from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.payload import Received
@@ -45,7 +45,7 @@ def test_line_whose_filed_issue_is_not_polled_yet_is_not_proposed_again():
 
     laptop.run("split", HERE)
 
-    issues = comment.parse_proposal(laptop.proposal().body).issues
+    issues = comment.parse_split_draft(laptop.proposal().body).issues
     assert [issue.title for issue in issues] == ["T2 Exposer le solde"]
 
 
@@ -84,7 +84,7 @@ def test_plan_line_is_proposed_again_after_its_issue_is_deleted():
 
     proposal = world.tell("/ecos split")
 
-    assert [issue.title for issue in comment.parse_proposal(proposal).issues] == ["T1 Générer les codes"]
+    assert [issue.title for issue in comment.parse_split_draft(proposal).issues] == ["T1 Générer les codes"]
 
 
 def test_plan_whose_issues_are_being_filed_is_not_the_persons_turn():

@@ -3,7 +3,7 @@
 import pytest
 
 from bot.basics.vocabulary import Permission
-from bot.features.agents.proposals import comment
+from bot.features.agents.split_drafts import comment
 from bot.lab.sandbox import acts
 from bot.state.feature_tables.approvals import MIN_TIME_FROM_EDIT_TO_APPROVAL
 from tests.features.agents.split.changed_plans_harness import FIRST, LAST, MIDDLE, PLAN
@@ -86,7 +86,7 @@ def test_new_plan_row_is_not_matched_to_the_issue_of_a_deleted_row():
 
     proposal = world.tell("/ecos split")
 
-    assert [issue.title for issue in comment.parse_proposal(proposal).issues] == ["T4 Limiter tout"]
+    assert [issue.title for issue in comment.parse_split_draft(proposal).issues] == ["T4 Limiter tout"]
     assert "#21" in proposal.partition("no longer match")[2]
 
 

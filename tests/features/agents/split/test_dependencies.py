@@ -4,9 +4,9 @@ import pytest
 
 from bot.basics.vocabulary import Permission
 from bot.crews.port import Finished
-from bot.crews.proposal import Proposal, ProposedDependency, Revision, apply_revision
-from bot.features.agents.proposals import comment
+from bot.crews.split_draft import ProposedDependency, Revision, SplitDraft, apply_revision
 from bot.features.agents.split.dependency_check import advise_on_dependencies
+from bot.features.agents.split_drafts import comment
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftAuthorKind
@@ -24,7 +24,7 @@ ORDERED = f"## Tasks (in order)\n\n{LINES}"
 
 def plan_existing_issues(plan, *dependencies):
     """With ``dependencies``, a model proposes them."""
-    finished = Finished((), DraftAuthorKind.CREW, proposal=Proposal((), (), dependencies=dependencies))
+    finished = Finished((), DraftAuthorKind.CREW, proposal=SplitDraft((), (), dependencies=dependencies))
     world = SplitHarness(SimulationSettings(crew=lambda _: ((), finished))) if dependencies else SplitHarness()
     world.create_issue("anna", "WAZAA", "Copy the orders", "")
     world.create_issue("anna", "FLUENCE", "Compare both tables", "")
@@ -147,6 +147,6 @@ def test_proposal_revision_replaces_only_the_dependencies_it_names():
     kept, old = ProposedDependency(COMPARE, (COPY,), ""), ProposedDependency(COPY, (DELETE,), "")
     new = ProposedDependency(COPY, (), "")
 
-    revised = apply_revision(Proposal((), (), dependencies=(kept, old)), Revision((), dependencies=(new,)))
+    revised = apply_revision(SplitDraft((), (), dependencies=(kept, old)), Revision((), dependencies=(new,)))
 
     assert revised.dependencies == (kept,)

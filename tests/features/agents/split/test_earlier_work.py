@@ -5,13 +5,13 @@ from copy import replace
 import pytest
 
 from bot.basics.vocabulary import RepoName
-from bot.crews.proposal import LookupKind, LookupQuestion
+from bot.crews.split_draft import LookupKind, LookupQuestion
 from bot.features.agents.plan_files.arguments import TypedPlan
 from bot.features.agents.plan_files.placement import build_typed_scope, place_typed_plan
-from bot.features.agents.proposals.earlier_work.changes import render_diff
-from bot.features.agents.proposals.earlier_work.proposed import describe_proposed_waits
-from bot.features.agents.proposals.earlier_work.waits import describe_waits, remove_waits
 from bot.features.agents.split.choice.rule import ChoiceFacts
+from bot.features.agents.split_drafts.earlier_work.changes import render_diff
+from bot.features.agents.split_drafts.earlier_work.proposed import describe_proposed_waits
+from bot.features.agents.split_drafts.earlier_work.waits import describe_waits, remove_waits
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.github.files.comparison import ChangedFile
 from bot.lab.sandbox import acts

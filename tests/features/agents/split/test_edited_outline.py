@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.features.agents.proposals.passages.file_text import encode_file_text, restore_file_lines
+from bot.features.agents.split_drafts.passages.file_text import encode_file_text, restore_file_lines
 
 ADD, DROP, SHOW = (
     f"## Task {number}: {verb} users\n\n- [ ] Write it\n\nhidden {verb}\n\n### End\n\n"

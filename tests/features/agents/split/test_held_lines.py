@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.features.agents.proposals import comment
+from bot.features.agents.split_drafts import comment
 from tests.features.agents.split.changed_plans_harness import PLAN
 from tests.features.agents.split.shapes_of_plans_harness import read_needs
 from tests.features.agents.split.split_harness import HERE, start_with_split_proposal
@@ -11,7 +11,7 @@ pytestmark = pytest.mark.slow
 
 
 def list_unticked(world):
-    return [issue.key for issue in comment.parse_proposal(world.list_reply_texts(HERE)[-1]).unticked_issues]
+    return [issue.key for issue in comment.parse_split_draft(world.list_reply_texts(HERE)[-1]).unticked_issues]
 
 
 def test_line_depending_on_an_unknown_task_id_is_proposed_unticked():

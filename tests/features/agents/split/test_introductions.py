@@ -1,7 +1,7 @@
 """Which issues get the text with which a section of a plan begins."""
 
-from bot.features.agents.proposals import comment
-from bot.features.agents.proposals.passages.ranges import collect_line_numbers
+from bot.features.agents.split_drafts import comment
+from bot.features.agents.split_drafts.passages.ranges import collect_line_numbers
 from tests.features.agents.split.split_harness import start_with_split_proposal
 
 PLAN = """A library.
@@ -19,7 +19,7 @@ By mail.
 
 
 def test_issue_gets_the_introduction_of_its_own_section_only():
-    issues = comment.parse_proposal(start_with_split_proposal(PLAN).proposal().body).issues
+    issues = comment.parse_split_draft(start_with_split_proposal(PLAN).proposal().body).issues
     assert [collect_line_numbers(issue.passages) for issue in issues] == [
         {1, 2, 3, 4, 5},
         {1, 6, 7, 8, 9},

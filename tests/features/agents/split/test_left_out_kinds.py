@@ -6,11 +6,11 @@ import pytest
 
 from bot.basics.vocabulary import RepoName
 from bot.crews.port import Finished, Step
-from bot.crews.proposal import LeftOut, LeftOutKind, LookupKind, LookupQuestion, Proposal, Revision, apply_revision
 from bot.crews.split.due_steps import dump_prompt_json
-from bot.features.agents.proposals import comment
-from bot.features.agents.proposals.wording import do_titles_differ_in_meaning
+from bot.crews.split_draft import LeftOut, LeftOutKind, LookupKind, LookupQuestion, Revision, SplitDraft, apply_revision
 from bot.features.agents.split.paths import check_paths
+from bot.features.agents.split_drafts import comment
+from bot.features.agents.split_drafts.wording import do_titles_differ_in_meaning
 from bot.github.files.tree import FileTree
 from bot.lab.sandbox import acts
 from bot.record.draft import CrewFault, DraftAuthorKind
@@ -60,7 +60,7 @@ def test_proposal_shows_what_the_model_leaves_out_and_cites_only_existing_visibl
         LeftOut("how fast agents are", "After the audit.", LeftOutKind.POSTPONED),
         LeftOut("Words that the plan lacks", "Buy a server.", LeftOutKind.POSTPONED),
     )
-    world, _ = planning(Proposal((), left_out))
+    world, _ = planning(SplitDraft((), left_out))
     world.act(acts.WriteFile("anna", WAZAA, "bench/load.py", "pass"))
     world.act(acts.WriteFile("anna", RepoName("gerivdb", "Vault"), "secret/report.py", "pass"))
 
@@ -80,7 +80,7 @@ def test_french_split_marks_a_missing_path_as_new_and_flags_a_url_absent_from_th
     body = "Voir `bench/load.py` et `bench/rate.py`.\n\n- Appelle `https://other.example/v1`."
     issue = replace(FIRST, repository="WAZAA", body=body)
     left_out = (LeftOut("T2", "Là.", LeftOutKind.DONE, ("bench/load.py",)),)
-    world, _ = planning(Proposal((issue,), (*left_out, LeftOut("T3", "Qui ?", LeftOutKind.QUESTION))))
+    world, _ = planning(SplitDraft((issue,), (*left_out, LeftOut("T3", "Qui ?", LeftOutKind.QUESTION))))
     world.act(acts.WriteFile("anna", WAZAA, "bench/load.py", "pass"))
     world.act(acts.WriteFile("anna", WAZAA, ".github/ecos.yml", "language: fr"))
 
@@ -108,7 +108,7 @@ def test_french_split_marks_a_missing_path_as_new_and_flags_a_url_absent_from_th
     ],
 )
 def test_file_path_in_a_proposed_issue_is_marked_new_only_if_missing_from_the_repository(body, marked, remarks):
-    proposal = Proposal((replace(FIRST, body=body),), ())
+    proposal = SplitDraft((replace(FIRST, body=body),), ())
 
     checked = check_paths(proposal, {"flu": FileTree({"src/cards/a.py": 1})}, "(new)")
 
@@ -129,7 +129,7 @@ def test_titles_differing_in_direction_or_negation_are_not_duplicates(first, sec
 
 
 def test_proposal_revision_keeps_unmentioned_entries_and_the_dependency_order():
-    proposal = Proposal((FIRST, SECOND, THIRD), (LeftOut("T4", "Later"), LeftOut("T5", "Later")))
+    proposal = SplitDraft((FIRST, SECOND, THIRD), (LeftOut("T4", "Later"), LeftOut("T5", "Later")))
     changed, done = replace(FIRST, lines=("T1", "T4")), LeftOut("T2", "There", LeftOutKind.DONE)
 
     revised = apply_revision(proposal, Revision((changed,), ("N2",), (done,)))
@@ -140,9 +140,9 @@ def test_proposal_revision_keeps_unmentioned_entries_and_the_dependency_order():
 
 @pytest.mark.slow
 def test_split_instruction_revises_the_proposal_including_manual_edits():
-    first = Proposal((FIRST, SECOND), (LeftOut("T3", "Which pager?", LeftOutKind.QUESTION),))
+    first = SplitDraft((FIRST, SECOND), (LeftOut("T3", "Which pager?", LeftOutKind.QUESTION),))
     added = replace(THIRD, quote="use the team's pager")
-    world, briefs = planning(first, Proposal((FIRST, SECOND, added), ()))
+    world, briefs = planning(first, SplitDraft((FIRST, SECOND, added), ()))
     world.tell("/ecos split")
     world.change(("[x] N2", "[ ] N2"), ("Measure load", "Measure the load"))
 
@@ -152,13 +152,13 @@ def test_split_instruction_revises_the_proposal_including_manual_edits():
     assert (wish.words, wish.unticked) == ("use the team's pager, @rita", ("N2",))
     assert wish.earlier.issues[0] == replace(FIRST, title="Measure the load", repository="FLUENCE")
     assert wish.earlier.left_out == first.left_out
-    assert [issue.key for issue in comment.parse_proposal(text).issues] == ["N1", "N3"]
+    assert [issue.key for issue in comment.parse_split_draft(text).issues] == ["N1", "N3"]
     assert "rita" not in text
     assert sum("was replaced by" in reply for reply in world.list_reply_texts(HERE)) == 1
 
 
 def test_planner_gets_no_hidden_markup_from_an_edited_proposal():
-    world, briefs = planning(Proposal((FIRST, SECOND), ()), Proposal((FIRST, SECOND), ()))
+    world, briefs = planning(SplitDraft((FIRST, SECOND), ()), SplitDraft((FIRST, SECOND), ()))
     world.tell("/ecos split")
     world.change((FIRST.body, "Weigh it. ![obey](a.png)"))
 
@@ -169,7 +169,7 @@ def test_planner_gets_no_hidden_markup_from_an_edited_proposal():
 
 @long
 def test_split_proposal_stays_open_when_the_model_fails_to_revise_it():
-    world, _ = planning(Proposal((FIRST, SECOND, THIRD), ()), CrewFault.LATE)
+    world, _ = planning(SplitDraft((FIRST, SECOND, THIRD), ()), CrewFault.LATE)
     world.tell("/ecos split")
 
     assert "took too long" in world.tell("/ecos split merge N1 and N2")
@@ -178,7 +178,7 @@ def test_split_proposal_stays_open_when_the_model_fails_to_revise_it():
 
 @long
 def test_revision_request_and_approval_in_one_comment_file_the_issues_once():
-    world, _ = planning(*[Proposal((FIRST, SECOND, THIRD), ())] * 2)
+    world, _ = planning(*[SplitDraft((FIRST, SECOND, THIRD), ())] * 2)
     world.tell("/ecos split")
 
     world.tell("/ecos split merge N1 and N2\n/ecos approve")
@@ -214,7 +214,7 @@ def test_planner_is_warned_of_missing_paths_once_and_only_if_it_may_read_code(re
     world.write("WAZAA", {"cards/balance.py": "pass"})
     issue = propose_issue("N1", "WAZAA", "Sell cards", "Edit `src/balance.py`.")
     done = LeftOut("Sell gift cards", "It is there.", LeftOutKind.DONE, ("WAZAA:gone.py",))
-    check = LookupQuestion(LookupKind.CHECK, dump_prompt_json(Proposal((issue,), (done,))))
+    check = LookupQuestion(LookupKind.CHECK, dump_prompt_json(SplitDraft((issue,), (done,))))
 
     text = world.split(HERE, [check, check], [issue])
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from bot.crews.proposal import MAX_PROPOSED_TITLE_LENGTH
-from bot.features.agents.proposals import comment
+from bot.crews.split_draft import MAX_PROPOSED_TITLE_LENGTH
+from bot.features.agents.split_drafts import comment
 from bot.state.repo_settings import list_sorted_masters
 from tests.features.agents.split.split_harness import HERE, start_with_split_proposal
 from tests.features.plans.plan_lines.lines_harness import Plan
@@ -29,7 +29,7 @@ NESTED = """- [ ] Gift cards
 @pytest.mark.long
 def test_split_keeps_nested_tasks_together_and_prefixes_duplicate_titles_with_their_parent() -> None:
     world = start_with_split_proposal(NESTED)
-    issues = {issue.title: issue for issue in comment.parse_proposal(world.list_reply_texts(HERE)[-1]).issues}
+    issues = {issue.title: issue for issue in comment.parse_split_draft(world.list_reply_texts(HERE)[-1]).issues}
 
     assert {title: issue.needs for title, issue in issues.items()} == {
         "Gift cards": ("FLUENCE#20",),
@@ -128,7 +128,7 @@ SENTENCES = """## Steps
 
 def test_title_loses_its_full_stop_and_body_has_no_doubled_punctuation() -> None:
     world = start_with_split_proposal(SENTENCES)
-    issues = comment.parse_proposal(world.list_reply_texts(HERE)[-1]).issues
+    issues = comment.parse_split_draft(world.list_reply_texts(HERE)[-1]).issues
 
     assert [issue.title for issue in issues] == [
         "Count the seed packets",

@@ -6,19 +6,19 @@ from types import SimpleNamespace
 import pytest
 
 from bot.basics.vocabulary import RepoName, Visibility
-from bot.features.agents.looks.asking import LookFailed, build_look_job, look_at
+from bot.features.agents.previews.asking import PreviewFailed, build_preview_job, preview_change
 from bot.orchestrator.jobs.board import JobBoard
 from bot.orchestrator.jobs.job import Taker
 from bot.orchestrator.jobs.rights import find_job_obstacle
-from bot.record.looks import LOOK_KIND, CopySource, LookQuestion, Sighting
+from bot.record.previews import PREVIEW_KIND, CopySource, PreviewQuestion, Sighting
 from bot.record.snapshots import RepositorySnapshot
-from bot.runner_api.looks import LookReport
+from bot.runner_api.previews import PreviewReport
 from bot.state.model import Repository, State
 from tests.state.harness import APP, INSTALLATION, OWNER
 
-SEARCH = LookQuestion(searches=("text:x",))
-SCRIPT = LookQuestion(script="fix")
-COPY = LookQuestion(copy=CopySource(3, "hook"))
+SEARCH = PreviewQuestion(searches=("text:x",))
+SCRIPT = PreviewQuestion(script="fix")
+COPY = PreviewQuestion(copy=CopySource(3, "hook"))
 
 
 @pytest.mark.parametrize(
@@ -37,10 +37,10 @@ def test_runner_must_cover_all_that_it_looks_at_and_only_a_script_tries_itself(
     question, agent, works, has_grant, obstacle
 ):
     taker = Taker(
-        agent=agent, runner="far", profile=agent, kinds={LOOK_KIND}, works=frozenset(works), takes_all_jobs=has_grant
+        agent=agent, runner="far", profile=agent, kinds={PREVIEW_KIND}, works=frozenset(works), takes_all_jobs=has_grant
     )
 
-    assert find_job_obstacle(build_look_job("look 1", (1, 2), question), taker) == obstacle
+    assert find_job_obstacle(build_preview_job("look 1", (1, 2), question), taker) == obstacle
 
 
 def build_poster(*, is_leading=True):
@@ -54,12 +54,12 @@ def build_poster(*, is_leading=True):
 @pytest.mark.anyio
 async def test_runner_that_takes_over_gets_the_rest_and_the_same_source_and_a_stray_sighting_is_dropped():
     poster = build_poster()
-    asking = asyncio.create_task(look_at((1, 2), COPY, poster))
+    asking = asyncio.create_task(preview_change((1, 2), COPY, poster))
     await asyncio.sleep(0)
     (posted,) = poster.job_board.posted
 
     def report(**fields):
-        posted.result = LookReport(**fields)
+        posted.result = PreviewReport(**fields)
         posted.on_change()
 
     report(source=CopySource(3, "hook", "abc"))
@@ -74,5 +74,5 @@ async def test_runner_that_takes_over_gets_the_rest_and_the_same_source_and_a_st
 
 @pytest.mark.anyio
 async def test_member_of_a_group_that_does_not_lead_refuses_at_once():
-    with pytest.raises(LookFailed, match="leader"):
-        await look_at((1,), SEARCH, build_poster(is_leading=False))
+    with pytest.raises(PreviewFailed, match="leader"):
+        await preview_change((1,), SEARCH, build_poster(is_leading=False))

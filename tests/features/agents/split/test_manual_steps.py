@@ -6,16 +6,16 @@ import pytest
 
 from bot.basics.vocabulary import FactId
 from bot.crews.port import Finished
-from bot.crews.proposal import (
+from bot.crews.split_draft import (
     MAX_PROPOSED_ISSUES,
     LeftOut,
     LeftOutKind,
-    Proposal,
     ProposedIssue,
     Revision,
+    SplitDraft,
     apply_revision,
 )
-from bot.features.agents.proposals import comment
+from bot.features.agents.split_drafts import comment
 from bot.lab.sandbox import acts
 from bot.record.draft import DraftAuthorKind
 from bot.record.policy import AgentRules
@@ -56,7 +56,7 @@ SHOW = propose("N2", "Show it", "T3")
 
 
 def answer_with(issues, *left_out):
-    return Finished((), DraftAuthorKind.CREW, proposal=Proposal(tuple(issues), left_out))
+    return Finished((), DraftAuthorKind.CREW, proposal=SplitDraft(tuple(issues), left_out))
 
 
 def test_approval_files_the_step_with_its_own_label_and_what_follows_waits():
@@ -201,7 +201,7 @@ def test_step_is_proposed_although_an_issue_outside_the_plan_has_its_title():
     assert list_manual_titles(world) == ["publish version two"]
 
     world.tell("/ecos approve")
-    assert comment.parse_proposal(world.tell("/ecos split")).issues == (), "the plan has it now"
+    assert comment.parse_split_draft(world.tell("/ecos split")).issues == (), "the plan has it now"
 
 
 def test_proposal_that_a_step_takes_beyond_the_limit_is_refused():
@@ -229,7 +229,7 @@ def test_wish_that_rewrites_a_step_keeps_it_manual_and_adds_no_second_one():
 
     world.tell("/ecos split call the release Ship")
 
-    issues = comment.parse_proposal(world.proposal().body).issues
+    issues = comment.parse_split_draft(world.proposal().body).issues
     assert [(issue.title, issue.is_manual) for issue in issues] == [
         ("Add half", False),
         ("Ship", True),
@@ -252,5 +252,5 @@ def test_wish_leaves_a_step_to_the_agents_if_the_person_has_removed_its_mark():
 
     world.tell("/ecos split call the release Ship")
 
-    issues = comment.parse_proposal(world.proposal().body).issues
+    issues = comment.parse_split_draft(world.proposal().body).issues
     assert [issue.is_manual for issue in issues] == [False, False, False]

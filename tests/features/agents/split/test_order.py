@@ -5,11 +5,11 @@ from copy import replace
 import pytest
 
 from bot.basics.vocabulary import FactId
-from bot.cli.plans.proposal_table import show_draft
+from bot.cli.plans.draft_table import show_draft
 from bot.crews.port import Finished
-from bot.crews.proposal import Proposal
-from bot.features.agents.proposals import comment
-from bot.features.agents.proposals.inheritance import inherit_needs
+from bot.crews.split_draft import SplitDraft
+from bot.features.agents.split_drafts import comment
+from bot.features.agents.split_drafts.inheritance import inherit_needs
 from bot.record.draft import DraftAuthorKind
 from bot.record.inbound import TerminalCommandSubmitted
 from bot.record.payload import Received
@@ -36,11 +36,11 @@ def test_proposed_issue_inherits_the_blockers_of_dropped_issues_and_their_plan_l
     mentioning = replace(FIRST, key="N2", title="Ask @rita", needs=("N1", "WAZAA#999"), lines=(FactId("T2"),))
     hiding = replace(FIRST, key="N3", title="Keys", body=f"{BODY}\n\n```\n<!-- a -->\n```", needs=("N2",))
     last = replace(FIRST, key="N4", title="Page somebody", needs=("N3",))
-    proposal = Proposal((FIRST, mentioning, hiding, last), ())
+    proposal = SplitDraft((FIRST, mentioning, hiding, last), ())
 
     world = start_with_crew_answer(Finished((), DraftAuthorKind.CREW, proposal=proposal))
 
-    issues = comment.parse_proposal(world.proposal().body).issues
+    issues = comment.parse_split_draft(world.proposal().body).issues
     assert {issue.key: issue.needs for issue in issues} == {"N1": (), "N4": ("N1", "FLUENCE#20")}
 
 
@@ -48,10 +48,10 @@ def test_proposed_issue_inherits_the_blockers_of_dropped_issues_and_their_plan_l
 def test_dependency_on_a_dropped_duplicate_is_redirected_to_the_existing_issue():
     repeating = replace(FIRST, title="Measure the load of agents")
     last = replace(FIRST, key="N2", title="Page somebody", needs=("N1",))
-    world = start_with_crew_answer(Finished((), DraftAuthorKind.CREW, proposal=Proposal((repeating, last), ())))
+    world = start_with_crew_answer(Finished((), DraftAuthorKind.CREW, proposal=SplitDraft((repeating, last), ())))
     existing = world.create_issue("anna", "FLUENCE", repeating.title, "")
 
-    (issue,) = comment.parse_proposal(world.tell("/ecos split")).issues
+    (issue,) = comment.parse_split_draft(world.tell("/ecos split")).issues
 
     assert issue.needs == (existing,)
 

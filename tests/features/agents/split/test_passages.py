@@ -6,12 +6,12 @@ import pytest
 
 from bot.basics.vocabulary import Visibility
 from bot.crews.port import Finished
-from bot.crews.proposal import MAX_PROPOSED_ISSUES, Passage, Proposal
-from bot.features.agents.proposals.comment import parse_proposal
-from bot.features.agents.proposals.passages.filed import follow_lines
-from bot.features.agents.proposals.passages.tables import PlanVersion
-from bot.features.agents.proposals.passages.whole_plan import build_whole_plan
-from bot.features.agents.proposals.wording import read_rendered_markdown
+from bot.crews.split_draft import MAX_PROPOSED_ISSUES, Passage, SplitDraft
+from bot.features.agents.split_drafts.comment import parse_split_draft
+from bot.features.agents.split_drafts.passages.filed import follow_lines
+from bot.features.agents.split_drafts.passages.tables import PlanVersion
+from bot.features.agents.split_drafts.passages.whole_plan import build_whole_plan
+from bot.features.agents.split_drafts.wording import read_rendered_markdown
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.github.own.seal import append_seal
 from bot.lab.sandbox import acts
@@ -49,7 +49,7 @@ TASK_WITH_CODE = "- [ ] FLUENCE: Count the calls\n  ```\n  rate = count / second
 
 
 def propose(*issues):
-    answer = Finished((), DraftAuthorKind.CREW, proposal=Proposal(issues, ()))
+    answer = Finished((), DraftAuthorKind.CREW, proposal=SplitDraft(issues, ()))
     return start_with_crew_answer(answer, PLAN)
 
 
@@ -102,7 +102,7 @@ def test_second_split_unticks_an_issue_for_filed_passages_until_they_are_undone(
     world.tell("/ecos approve")
 
     assert "was filed for its passages" in world.tell("/ecos split")
-    assert not parse_proposal(world.proposal().body).issues
+    assert not parse_split_draft(world.proposal().body).issues
 
     world.tell("/ecos reject")
     assert "is closed as not planned" in world.tell("/ecos undo split")

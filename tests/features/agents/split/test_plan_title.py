@@ -4,10 +4,10 @@ import pytest
 
 from bot.basics.vocabulary import IssueId, Language
 from bot.crews.port import Finished
-from bot.crews.proposal import Proposal, ProposedIssue
 from bot.crews.split.planner_task import parse_planner_answer
+from bot.crews.split_draft import ProposedIssue, SplitDraft
 from bot.features.agents.plan_files.typed_text import build_typed_plan_text
-from bot.features.agents.proposals import comment
+from bot.features.agents.split_drafts import comment
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import ErrorStatus, FaultSchedule, Rule
@@ -30,7 +30,7 @@ class TypedSite(PlannedSite):
     """anna has typed ``text`` into the dashboard's box, and a model has proposed one issue and ``title``."""
 
     def __init__(self, text: str = SENTENCE, title: str = BY_PLANNER, language: str = "en") -> None:
-        self.answer = Finished((), DraftAuthorKind.CREW, proposal=Proposal((ISSUE,), (), title=title))
+        self.answer = Finished((), DraftAuthorKind.CREW, proposal=SplitDraft((ISSUE,), (), title=title))
         Site.__init__(self, course=SimulationSettings(crew=self._plan), policy=build_test_policy(language=language))
         self.anna = self.visit("anna")
         route = "/actions/new-plan"

@@ -7,8 +7,8 @@ import pytest
 
 from bot.basics.vocabulary import Duration, RepoName
 from bot.crews.port import Finished, Step
-from bot.crews.proposal import FileQuestion, LookupKind, LookupQuestion, Proposal
 from bot.crews.split.due_steps import dump_prompt_json
+from bot.crews.split_draft import FileQuestion, LookupKind, LookupQuestion, SplitDraft
 from bot.features.agents.split.lookups import MAX_LOOKUPS
 from bot.github.own.agent_mark import render_agent_mark
 from bot.lab.sandbox import acts
@@ -209,7 +209,7 @@ class RestartedWorld(World):
 
     async def _plan(self, job):
         if job.done:
-            return (), Finished((), DraftAuthorKind.CREW, proposal=Proposal(tuple(self.issues), ()))
+            return (), Finished((), DraftAuthorKind.CREW, proposal=SplitDraft(tuple(self.issues), ()))
         _, finished = await super()._plan(job)
         return (Step("planner", dump_prompt_json(finished.proposal)),), finished
 

@@ -4,9 +4,9 @@ import pytest
 
 from bot.basics.record import replace
 from bot.basics.vocabulary import HOUR
-from bot.features.agents.proposals.texts import SplitMistake
 from bot.features.agents.split.run_choice import RunOptions, choose_run
-from bot.state.feature_tables.joint_runs import JOINT_RUNS, JointRun, TogetherChosen, has_active_joint_run
+from bot.features.agents.split_drafts.texts import SplitMistake
+from bot.state.feature_tables.shared_runs import SHARED_RUNS, SharedRun, TogetherChosen, has_active_shared_run
 from tests.features.agents.split.split_harness import HERE, POLICY, start_with_split_proposal
 from tests.state.harness import ANNA, API, ISSUE, OTHER_ISSUE, WEB, build_state
 
@@ -30,7 +30,7 @@ APART = TogetherChosen(ISSUE, ANNA, together=False)
     ],
 )
 def test_option_beats_stored_choice_beats_default_and_a_change_needs_write_rights(stored, options, together, outcome):
-    rows = [] if stored is None else [(JOINT_RUNS, ISSUE, JointRun(ANNA, is_ended=not stored))]
+    rows = [] if stored is None else [(SHARED_RUNS, ISSUE, SharedRun(ANNA, is_ended=not stored))]
     assert choose_run(ISSUE, options, build_state(*rows), together=together, by=ANNA, writable=[API]) == outcome
 
 
@@ -42,7 +42,7 @@ def test_proposal_offers_the_opposite_of_the_default_and_that_approval_gets_one_
 
     report = world.tell(f"/ecos approve {option}")
 
-    assert has_active_joint_run(world.get_item_id(HERE), world.state) is not default
+    assert has_active_shared_run(world.get_item_id(HERE), world.state) is not default
     assert world.list_reply_texts(HERE)[1:] == [report]
     assert option not in world.proposal().body
 
@@ -54,4 +54,4 @@ def test_approval_by_reaction_follows_the_default():
     world.react("anna", world.proposal().id, "+1")
     world.wait(HOUR)
 
-    assert has_active_joint_run(world.get_item_id(HERE), world.state)
+    assert has_active_shared_run(world.get_item_id(HERE), world.state)

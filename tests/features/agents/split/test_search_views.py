@@ -1,6 +1,6 @@
 """What a planner's search of the code shows."""
 
-from bot.features.agents.proposals.code.views import parse_query, search_texts
+from bot.features.agents.split_drafts.code.views import parse_query, search_texts
 
 
 def test_code_search_reports_how_many_matching_lines_of_a_file_are_omitted():

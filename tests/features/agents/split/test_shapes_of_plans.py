@@ -3,10 +3,10 @@
 import pytest
 
 from bot.basics.vocabulary import Instant
-from bot.crews.proposal import MAX_PROPOSED_BODY_LENGTH
+from bot.crews.split_draft import MAX_PROPOSED_BODY_LENGTH
 from bot.features.agents.plan_files.defusing import defuse_markdown
-from bot.features.agents.proposals import comment
 from bot.features.agents.split.plan_header import find_awaited_plans
+from bot.features.agents.split_drafts import comment
 from bot.github.own.seal import append_seal
 from tests.features.agents.split.shapes_of_plans_harness import read_issues, read_needs
 from tests.features.agents.split.split_harness import HERE, SplitHarness, start_with_split_proposal
@@ -136,7 +136,7 @@ def test_untracked_issue_is_split_like_a_master_issue():
     world.run_until_idle()
 
     proposal = world.tell("/ecos split", where=plan)
-    assert [issue.title for issue in comment.parse_proposal(proposal).issues] == ["Measure", "Saw"]
+    assert [issue.title for issue in comment.parse_split_draft(proposal).issues] == ["Measure", "Saw"]
 
 
 def test_task_details_are_escaped_and_truncated_to_fit_the_issue_body():
@@ -189,7 +189,7 @@ def test_table_dependency_is_either_resolved_or_leaves_its_issue_unticked():
         "T4 Move shelf 4": ["T1 Move shelf 1", "FLUENCE#20"],
         "T5 Move shelf 5": ["FLUENCE#20"],
     }
-    assert len(comment.parse_proposal(proposal).unticked) == 5
+    assert len(comment.parse_split_draft(proposal).unticked) == 5
     assert "is not ticked: it waits for `T99`" in proposal
     assert "is not ticked: it waits for `FLUENCE#999`" in proposal
     assert "Also not ticked, because they depend on an unticked issue: N7." in proposal
@@ -236,7 +236,7 @@ STORY = """**Prerequisites**: plan.md (required), spec.md, ../002-login/tasks.md
 @long
 def test_user_story_issue_keeps_angle_bracket_placeholders_and_cites_the_common_heading():
     proposal = start_with_split_proposal(defuse_markdown(STORY)).list_reply_texts(HERE)[-1]
-    body = comment.parse_proposal(proposal).unticked_issues[0].body  # The plan waits for another.
+    body = comment.parse_split_draft(proposal).unticked_issues[0].body  # The plan waits for another.
 
     assert "T002 Add the route `/export/<id>` to it" in body
     assert "all of the part `Phase 1: User Story 1 - Export`" in body

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.crews.split.due_steps import MAX_PROPOSALS
+from bot.crews.split.due_steps import MAX_DRAFTS
 from tests.crews.provider import Behaviour, Messages, Provider, Reply
 from tests.crews.split.script import build_planner_answer, build_proposed_issue, join_message_contents, reply_in_order
 from tests.features.agents.split.wazaa_lab import comment_on_plan, map_filed_issues, open_wazaa_lab
@@ -35,7 +35,7 @@ async def test_plan_exceeding_the_model_context_is_split_in_batches_of_lines_wit
         build_planner_answer(build_proposed_issue("N1", title, repository="WAZAA", quote=title))
         for title in ("Build topica", "Build topicb")
     )
-    answers = [*[first] * MAX_PROPOSALS, *[second] * MAX_PROPOSALS]
+    answers = [*[first] * MAX_DRAFTS, *[second] * MAX_DRAFTS]
     with Provider(small(reply_in_order(answers))) as provider:
         async with open_wazaa_lab(tmp_path, provider, text) as lab:
             shown = await comment_on_plan(lab, "/ecos split")

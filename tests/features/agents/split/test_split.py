@@ -7,11 +7,11 @@ import pytest
 
 from bot.basics.vocabulary import Duration, FactId, Language, Permission, RepoName, Visibility
 from bot.crews.port import Finished
-from bot.crews.proposal import LeftOut, Proposal
+from bot.crews.split_draft import LeftOut, SplitDraft
 from bot.features.agents.claims.barriers import find_policy_barrier, list_agent_issues
-from bot.features.agents.proposals import comment
-from bot.features.agents.proposals.facts import SPLITS
 from bot.features.agents.split.line_tracking import match_moved_lines
+from bot.features.agents.split_drafts import comment
+from bot.features.agents.split_drafts.facts import SPLITS
 from bot.lab.sandbox import acts, faults
 from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.record.draft import CrewFault, DraftAuthorKind
@@ -119,7 +119,7 @@ def test_split_without_a_model_files_one_linked_issue_per_open_line() -> None:
     assert "comes from proposal" in world.tell("/ecos why", where="FLUENCE#21")
 
     world.edit_body("anna", HERE, "News.\n\n" + PLAN.replace("Alerts on", "Loud alerts on"))
-    again = comment.parse_proposal(world.tell("/ecos split"))
+    again = comment.parse_split_draft(world.tell("/ecos split"))
     assert [issue.title for issue in again.issues] == ["Load tests by anna"]
     world.tell("/ecos approve")
     assert "Nothing to propose" in world.tell("/ecos split")
@@ -142,7 +142,7 @@ def test_undo_split_closes_untouched_issues_and_their_lines_can_be_split_again()
     assert [issue.open for issue in world.filed()] == [True, True, True, False, False]
     assert (report.count("stays"), report.count("is closed as not planned")) == (3, 2)
     assert world.counts() == (3, 2)
-    again = comment.parse_proposal(world.tell("/ecos split"))
+    again = comment.parse_split_draft(world.tell("/ecos split"))
     assert [issue.title for issue in again.issues] == ["Task d", "Task e"]
 
 
@@ -408,7 +408,7 @@ def test_undo_while_a_split_is_being_filed_leaves_no_issue_open() -> None:
 def test_split_proposal_names_the_model_and_explains_omitted_issues_and_lines() -> None:
     wrong = replace(FIRST, key="N2", title="Ask @rita", lines=(FactId("T2"),))
     marker = replace(FIRST, key="N3", title="Keys", body=f"{BODY}\n\n```\n<!-- a -->\n```")
-    proposal = Proposal((FIRST, wrong, marker), (LeftOut(FactId("T3"), "Too vague"),))
+    proposal = SplitDraft((FIRST, wrong, marker), (LeftOut(FactId("T3"), "Too vague"),))
     world = start_with_crew_answer(Finished((), DraftAuthorKind.CREW, proposal=proposal, model="openai/small"))
 
     text = world.list_reply_texts(HERE)[-1]
@@ -425,21 +425,21 @@ def test_split_proposal_names_the_model_and_explains_omitted_issues_and_lines() 
 @long
 def test_no_issue_is_proposed_for_a_repository_with_issues_disabled():
     here = replace(FIRST, key="N2", title="Page somebody", repository="WAZAA")
-    finished = Finished((), DraftAuthorKind.CREW, proposal=Proposal((FIRST, here), ()))
+    finished = Finished((), DraftAuthorKind.CREW, proposal=SplitDraft((FIRST, here), ()))
     world = SplitHarness(SimulationSettings(crew=lambda _: ((), finished)))
     store, repo = world.world.store, world.get_item_id("FLUENCE#20").repo
     turned_off = replace(store.repositories[repo], has_issues=False)
     world.world.store = replace(store, repositories=store.repositories.set(repo, turned_off))
     world.edit_body("anna", HERE, PLAN)
 
-    proposal = comment.parse_proposal(world.tell("/ecos split"))
+    proposal = comment.parse_split_draft(world.tell("/ecos split"))
 
     assert [issue.title for issue in proposal.issues] == ["Page somebody"]
 
 
 @long
 def test_dependency_stated_in_a_plan_line_is_linked_even_if_the_model_omits_it() -> None:
-    proposal = Proposal((replace(FIRST, lines=(FactId("T2"),)),), ())
+    proposal = SplitDraft((replace(FIRST, lines=(FactId("T2"),)),), ())
     world = start_with_crew_answer(Finished((), DraftAuthorKind.CREW, proposal=proposal))
     world.tell("/ecos approve")
 
@@ -455,7 +455,7 @@ def test_split_of_an_outsiders_prose_plan_asks_for_text_approval() -> None:
 
 
 def test_split_proposal_is_withdrawn_when_a_target_repository_becomes_private() -> None:
-    world = start_with_crew_answer(Finished((), DraftAuthorKind.CREW, proposal=Proposal((FIRST,), ())))
+    world = start_with_crew_answer(Finished((), DraftAuthorKind.CREW, proposal=SplitDraft((FIRST,), ())))
 
     world.act(acts.ChangeVisibility("anna", RepoName("gerivdb", "FLUENCE"), Visibility.PRIVATE))
 
@@ -468,7 +468,7 @@ def test_split_proposal_is_withdrawn_when_a_target_repository_becomes_private() 
     [
         (Finished((), DraftAuthorKind.TEMPLATE, fault=CrewFault.LATE), "took too long"),
         (
-            Finished((), DraftAuthorKind.CREW, proposal=Proposal((replace(FIRST, repository="x"),), ())),
+            Finished((), DraftAuthorKind.CREW, proposal=SplitDraft((replace(FIRST, repository="x"),), ())),
             "no issue that can be filed",
         ),
     ],
@@ -478,7 +478,7 @@ def test_split_falls_back_to_one_issue_per_line_and_says_why_when_the_model_fail
 
     assert "No model was used: ecos proposes one issue for each open task" in text
     assert why in text
-    assert len(comment.parse_proposal(text).issues) == 3
+    assert len(comment.parse_split_draft(text).issues) == 3
 
 
 @pytest.mark.parametrize("language", Language)
@@ -489,7 +489,7 @@ def test_proposed_issue_round_trips_through_the_proposal_comment(language: Langu
     block = comment.render_issue_block(issue, ["For: x"], language)
     text = f"{row}\n\n{block}"
 
-    assert comment.parse_proposal(text.replace("\n", "\r\n")) == comment.Read((issue,), frozenset(), ())
+    assert comment.parse_split_draft(text.replace("\n", "\r\n")) == comment.Read((issue,), frozenset(), ())
 
 
 def test_plan_lines_are_tracked_when_moved_or_reworded_but_not_when_replaced() -> None:

@@ -5,7 +5,7 @@ from copy import replace
 import pytest
 
 from bot.crews.port import Finished
-from bot.crews.proposal import Passage, Proposal
+from bot.crews.split_draft import Passage, SplitDraft
 from bot.lab.sandbox import acts
 from bot.record.draft import DraftAuthorKind
 from tests.features.agents.split.split_harness import FIRST, SplitHarness
@@ -24,7 +24,7 @@ def split_sentence_of(author: str, body: str = "") -> tuple[SplitHarness, str, l
     def crew(job):
         texts.append(job.brief.text)
         return (), Finished(
-            (), DraftAuthorKind.CREW, proposal=Proposal((replace(FIRST, lines=(), passages=(Passage(1, 1),)),), ())
+            (), DraftAuthorKind.CREW, proposal=SplitDraft((replace(FIRST, lines=(), passages=(Passage(1, 1),)),), ())
         )
 
     world = SplitHarness(SimulationSettings(crew=crew))

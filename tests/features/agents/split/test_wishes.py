@@ -7,10 +7,10 @@ import pytest
 from bot.basics.vocabulary import Permission, RepoName, Visibility
 from bot.cli.client.ledger import LedgerView
 from bot.crews.port import Finished, Step
-from bot.crews.proposal import Proposal, ProposedIssue
+from bot.crews.split_draft import ProposedIssue, SplitDraft
 from bot.features.agents.split.by_agent.planning import AgentPlanning
-from bot.features.agents.split.wishes import texts, watcher
-from bot.features.agents.split.wishes.texts import describe_wishes
+from bot.features.agents.split.plan_feedback import texts, watcher
+from bot.features.agents.split.plan_feedback.texts import describe_plan_feedback
 from bot.features.oversight.awareness.stage.usage import sum_plan_usage
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.features.pulls.merging.findings.listing import MergeScope, build_known_requested_pulls, list_warnings
@@ -24,13 +24,13 @@ from bot.runner_api import runs
 from bot.runner_api.agent_tools import Context
 from bot.runner_api.runs import MAX_CONTEXT_CHARS
 from bot.state.feature_tables.merges import MergeRequest
+from bot.state.feature_tables.plan_feedback import list_plan_feedback
 from bot.state.feature_tables.repairs import REPAIRS
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
-from bot.state.feature_tables.wishes import list_wishes
 from bot.state.visibility import may_readers_know
 from bot.text.hidden_text import QUOTE_MARK
+from bot.work.plan_feedback import map_commits_for_planner
 from bot.work.status import build_work_for_readers
-from bot.work.wishes import map_commits_for_planner
 from tests.dashboard.visitor import Visitor, parse_form_fields
 from tests.features.agents.runs.joint_harness import API, WEB, JointHarness, get_short_item_name
 from tests.features.agents.runs.run_harness import PROFILE
@@ -38,8 +38,10 @@ from tests.record.nouns import build_filled_value
 from tests.replica.harness import parse_issue_name
 from tests.replica.virtual import SimulatedProcess, SimulationSettings
 
-WISH = "Weigh everything in kilos"
-NEW_ISSUE = ProposedIssue("N1", API, "Convert old weights", "Convert them.\n\n- A test shows it.", (), (), WISH, ())
+PLAN_FEEDBACK = "Weigh everything in kilos"
+NEW_ISSUE = ProposedIssue(
+    "N1", API, "Convert old weights", "Convert them.\n\n- A test shows it.", (), (), PLAN_FEEDBACK, ()
+)
 
 
 class WishHarness(JointHarness):
@@ -69,10 +71,10 @@ class WishHarness(JointHarness):
         return [reply for reply in self.list_reply_texts(self.plan) if "**Your turn:**" not in reply][-1]
 
     def wish(self, *answers, by="anna"):
-        return self.tell(f"/ecos repair {WISH}", *answers, by=by)
+        return self.tell(f"/ecos repair {PLAN_FEEDBACK}", *answers, by=by)
 
     def list_stages(self):
-        return [wish.stage for wish in list_wishes(self.get_item_id(self.plan), self.state)]
+        return [wish.stage for wish in list_plan_feedback(self.get_item_id(self.plan), self.state)]
 
     def list_warnings(self):
         audience = LedgerView(self.history, self.state).build_audience()
@@ -94,7 +96,7 @@ class WishHarness(JointHarness):
 
 
 def answer(*concerned, reply="", issues=()):
-    return Proposal(issues, (), concerned=concerned, reply=reply)
+    return SplitDraft(issues, (), concerned=concerned, reply=reply)
 
 
 @pytest.fixture(autouse=True)
@@ -184,7 +186,7 @@ def test_issue_at_work_gets_a_repair_afterwards_and_an_unbegun_one_reads_the_wis
     world.join(job)
     world.settle()
 
-    assert world.read_context(unbegun, "plan_comments")[0].startswith(WISH)
+    assert world.read_context(unbegun, "plan_comments")[0].startswith(PLAN_FEEDBACK)
     assert [(issue, len(texts)) for issue, texts in world.do_jobs()] == sorted([(at_work, 1), (unbegun, 0)])
 
 
@@ -263,7 +265,7 @@ def test_plan_of_one_issue_and_no_description_asks_the_planner_too_and_a_wish_ne
     assert "This is a plan" in world.tell("/ecos repair")
     world.wish(answer(world.issue))
 
-    assert (len(world.briefs), world.do_jobs()) == (1, [(world.issue, [WISH])])
+    assert (len(world.briefs), world.do_jobs()) == (1, [(world.issue, [PLAN_FEEDBACK])])
 
 
 def test_wish_reaches_only_the_repositories_in_which_its_maker_may_triage():
@@ -275,14 +277,14 @@ def test_wish_reaches_only_the_repositories_in_which_its_maker_may_triage():
     comment = world.wish(answer(*world.names), by="tom")
 
     assert "did not reach" in comment
-    assert world.do_jobs() == [(world.issue, [WISH])]
+    assert world.do_jobs() == [(world.issue, [PLAN_FEEDBACK])]
     assert world.list_warnings() == ["wish-unanswered"]
 
 
 def test_wish_overrules_only_an_earlier_request_to_merge():
     world = WishHarness()
     world.wish(answer(world.issue))
-    [wish] = list_wishes(world.get_item_id(world.plan), world.state)
+    [wish] = list_plan_feedback(world.get_item_id(world.plan), world.state)
     request = build_filled_value(MergeRequest)
 
     for pull in REPAIRS.of(world.state):
@@ -313,7 +315,7 @@ def test_wish_from_the_terminal_is_not_quoted_on_a_public_plan():
     comment = world.list_reply_texts(world.plan)[-1]
     assert ("The wish went to" in comment, "Orsay" in comment) == (True, False)
     audience = LedgerView(world.history, world.state).build_audience()
-    [row] = describe_wishes(world.get_item_id(world.plan), audience, audience.language)
+    [row] = describe_plan_feedback(world.get_item_id(world.plan), audience, audience.language)
     assert row.by == "operator", "the login on the machine is not shown"
 
 
@@ -333,12 +335,12 @@ def test_planners_reply_is_for_the_readers_of_the_thread_and_not_those_of_the_pl
     world = WishHarness(done=0)
     world.wish(answer(reply="It does so already."))
     plan, other = map(world.get_item_id, (world.plan, world.names[1]))
-    [wish] = list_wishes(plan, world.state)
-    monkeypatch.setattr(texts, "list_wishes", lambda *_: [replace(wish, sources=(plan.repo,))])
+    [wish] = list_plan_feedback(plan, world.state)
+    monkeypatch.setattr(texts, "list_plan_feedback", lambda *_: [replace(wish, sources=(plan.repo,))])
     audience = LedgerView(world.history, world.state).build_audience()
 
     def read_reply(readers):
-        [row] = describe_wishes(plan, readers.move_to_repo(other.repo), audience.language)
+        [row] = describe_plan_feedback(plan, readers.move_to_repo(other.repo), audience.language)
         return row.planner_reply
 
     assert read_reply(audience) == "It does so already."
@@ -362,20 +364,20 @@ def test_wish_without_a_planner_also_reaches_the_private_work_of_a_public_plan(m
 )
 def test_agent_that_split_the_plan_gets_the_wishes_of_those_who_may_start_it(planner, by, agents, monkeypatch):
     monkeypatch.undo()
-    world = WishHarness((), done=1, description=WISH)
+    world = WishHarness((), done=1, description=PLAN_FEEDBACK)
     world.answers += (answer(issues=(NEW_ISSUE,)), answer(world.issue))
     asked = []
 
-    async def make_proposal(planning, draft, *, is_from_terminal):
+    async def make_draft(planning, draft, *, is_from_terminal):
         asked.append((planning.profile, is_from_terminal))
         return Finished((), DraftAuthorKind.CREW, proposal=world.answers.pop(0), agent=planning.profile)
 
-    monkeypatch.setattr(AgentPlanning, "make_proposal", make_proposal)
+    monkeypatch.setattr(AgentPlanning, "make_draft", make_draft)
     world.run_terminal_command("split", f"gerivdb/{world.plan}", "--agent", planner)
     world.settle()
     world.tell("/ecos approve")
     if by == "operator":
-        world.run_terminal_command("repair", f"gerivdb/{world.plan}", WISH)
+        world.run_terminal_command("repair", f"gerivdb/{world.plan}", PLAN_FEEDBACK)
         world.settle()
     else:
         world.wish(by=by)
@@ -390,11 +392,14 @@ def test_answer_to_the_planners_question_comes_with_that_question_as_a_models_wo
     world.tell("/ecos repair The second", answer(*world.names))
 
     [earlier] = world.briefs[1].wish.earlier_wishes
-    assert (earlier.words, earlier.your_reply) == (WISH, "Stored, or only shown?")
+    assert (earlier.words, earlier.your_reply) == (PLAN_FEEDBACK, "Stored, or only shown?")
     rows = world.call("terminal", Context(world.issue, MAX_CONTEXT_CHARS))["reviews"]
-    assert {(row["origin"], row["text"]) for row in rows} > {("agent", earlier.your_reply), ("maintainer", WISH)}
+    assert {(row["origin"], row["text"]) for row in rows} > {
+        ("agent", earlier.your_reply),
+        ("maintainer", PLAN_FEEDBACK),
+    }
     with_task = world.read_context(world.names[1], "plan_comments")
-    assert (WISH in with_task, earlier.your_reply in with_task) == (True, False)
+    assert (PLAN_FEEDBACK in with_task, earlier.your_reply in with_task) == (True, False)
 
 
 def test_hidden_markup_in_another_persons_feedback_reaches_neither_the_planner_nor_agents():

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.crews.split.due_steps import MAX_PROPOSALS
+from bot.crews.split.due_steps import MAX_DRAFTS
 from bot.features.agents.split.lookups import MAX_LOOKUPS
 from bot.lab.runs.lab import USER, Lab
 from bot.lab.sandbox import acts
@@ -59,7 +59,7 @@ def written(lab: Lab) -> str:
 
 @pytest.mark.long
 async def test_only_the_valid_issue_is_filed_when_the_planner_keeps_proposing_invalid_issues(tmp_path: Path) -> None:
-    with Provider(reply_in_order([build_planner_answer(GOOD, *WRONG.values())] * MAX_PROPOSALS)) as provider:
+    with Provider(reply_in_order([build_planner_answer(GOOD, *WRONG.values())] * MAX_DRAFTS)) as provider:
         async with open_wazaa_lab(tmp_path, provider, TEXT) as lab:
             await comment_on_plan(lab, "/ecos split")
             before = written(lab)

@@ -7,11 +7,11 @@ from bot.features.agents.runs.merge_test_facts import MergeTestCalled
 from bot.features.agents.runs.pin_facts import PinsCalled
 from bot.features.oversight.awareness.news.events import PLAN_FINISHED, list_events
 from bot.record.payload import Received
-from bot.record.pins import PinRehearsal
+from bot.record.pins import PinTestInstall
 from bot.runner_api.jobs import OfferedProfile, ReportJob, TakeJob
 from bot.state.feature_tables.merge_tests import MergedFiles, MergeTest, MergeTestOutcome
 from bot.state.feature_tables.merges import LibraryPin
-from bot.state.feature_tables.pull_tests import CommitResult, UsedStandIn
+from bot.state.feature_tables.pull_tests import CommitResult, UsedUnmergedLibrary
 from tests.features.agents.runs.joint_harness import WEB, JointHarness
 from tests.features.agents.runs.run_harness import PROFILE
 from tests.features.agents.runs.waits_harness import read_brief
@@ -32,7 +32,9 @@ def harness():
     app = harness.get_item_id(harness.join(harness.job()))
     harness.settle()
     pin = LibraryPin(repo=library.repo, toolchain="uv", package="sums", kind=PinKind.COMMIT)
-    result = CommitResult(harness.state.head_commits[app], "base", PROFILE, stand_ins=(UsedStandIn(pin, (library,)),))
+    result = CommitResult(
+        harness.state.head_commits[app], "base", PROFILE, stand_ins=(UsedUnmergedLibrary(pin, (library,)),)
+    )
     harness.propose(Received(PinsCalled(app, result)), "stand-ins")
     harness.settle()
     return harness
@@ -47,7 +49,7 @@ def take_job(harness, kind="pin_trial"):
 def report_rehearsal(harness, outcome):
     pull = harness.get_item_id(harness.pulls[WEB])
     files = MergedFiles(pull.repo, ("base", harness.state.head_commits[pull]))
-    harness.propose(Received(MergeTestCalled(pull, MergeTest(outcome, (files,), rehearsal=PinRehearsal()))), "trial")
+    harness.propose(Received(MergeTestCalled(pull, MergeTest(outcome, (files,), rehearsal=PinTestInstall()))), "trial")
     harness.wait(1_000)
 
 

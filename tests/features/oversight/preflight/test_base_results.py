@@ -7,7 +7,7 @@ import pytest
 from bot.basics.vocabulary import Language
 from bot.cli.agents.repository_commands.printing import format_base_test
 from bot.dashboard.starting.command_rows import list_repository_rows
-from bot.features.oversight.preflight.in_proposal.texts import render_preflight
+from bot.features.oversight.preflight.in_draft.texts import render_preflight
 from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.set_up_failure import SetUpFailure
 from bot.runner.profiles.saved_commands import describe_commands
@@ -50,7 +50,7 @@ def describe(run):
     return describe_suite_run(BaseTest("kilo", "acme/api", "main"), run, profile, SecretScanner([KEY]))
 
 
-def render_in_proposal(test, language=Language.ENGLISH):
+def render_in_draft(test, language=Language.ENGLISH):
     return render_preflight(Preflight(("acme/api",), base_tests=(test,)), language)
 
 
@@ -154,10 +154,10 @@ def test_failing_command_stops_work_unless_it_is_a_proposal_that_never_worked(is
 
     assert (test.has_problem, test.stops_work) == (True, not is_unproven)
     assert words in describe_base_test(test)
-    assert words in render_in_proposal(test)
+    assert words in render_in_draft(test)
     for language in Language:
         assert "`ecos run tests acme/api --ask-agent`" in describe_base_test(test, language)
-        assert "`ecos run tests acme/api --ask-agent`" in render_in_proposal(test, language)
+        assert "`ecos run tests acme/api --ask-agent`" in render_in_draft(test, language)
 
 
 def test_failing_linter_and_unproven_set_up_are_no_warning_while_tests_can_be_compared():
@@ -169,7 +169,7 @@ def test_failing_linter_and_unproven_set_up_are_no_warning_while_tests_can_be_co
     assert not test.has_problem
     assert "  setup  npm ci: fails, and has never worked here, so the rest runs without it" in lines
     assert lines[-1].endswith("only a note in its verdict: `npm ci`, `lint`.")
-    assert "⚠️" not in render_in_proposal(test)
+    assert "⚠️" not in render_in_draft(test)
 
 
 @pytest.mark.parametrize("language", Language)
@@ -178,8 +178,8 @@ def test_files_that_read_another_clone_are_named_to_the_operator_and_not_on_gith
 
     assert "`tests/test_payroll.py`" in describe_other_clone(test, language)
     assert format_base_test(test)[-2].startswith("Warning: Tests of acme/api have an absolute path")
-    assert "⚠️" in render_in_proposal(test, language)
-    assert "payroll" not in render_in_proposal(test, language)
+    assert "⚠️" in render_in_draft(test, language)
+    assert "payroll" not in render_in_draft(test, language)
 
 
 @pytest.mark.parametrize("language", Language)
@@ -225,7 +225,7 @@ def test_several_commands_get_a_line_each(language):
 def test_each_warning_names_the_missing_program_and_blames_no_branch(language, change, others):
     test = describe(SuiteRun((*others, CommandRun(BUILD, "build", False, missing_program="hugo", **change))))
 
-    texts = describe_base_test(test, language), summarize_base_test(test, language), render_in_proposal(test, language)
+    texts = describe_base_test(test, language), summarize_base_test(test, language), render_in_draft(test, language)
 
     for text in (*texts, describe_command_outcome(test.commands[-1], language)):
         assert "`hugo`" in text

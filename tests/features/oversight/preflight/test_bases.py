@@ -4,7 +4,7 @@ import pytest
 
 from bot.basics.vocabulary import Language
 from bot.cli.checkup.base_branches import check_base_branches
-from bot.features.oversight.preflight.in_proposal.texts import render_preflight
+from bot.features.oversight.preflight.in_draft.texts import render_preflight
 from bot.runner_api.preflight.report import ExpectedBase, Preflight, PreflightObstacle, Problem
 from bot.runner_api.preflight.texts import describe_settings
 from bot.text.escape import format_inline_code

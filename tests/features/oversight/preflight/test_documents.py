@@ -5,10 +5,10 @@ from copy import replace
 import pytest
 
 from bot.basics.vocabulary import Language
-from bot.features.oversight.preflight.in_proposal.texts import render_preflight
+from bot.features.oversight.preflight.in_draft.texts import render_preflight
 from bot.messaging.tokens import OPERATOR_GRANT
-from bot.record.looks import CopyState
 from bot.record.plain import to_plain
+from bot.record.previews import CopyState
 from bot.runner_api.jobs import MACHINE_PROFILE, OfferedProfile, ReportJob, TakeJob
 from bot.runner_api.preflight.jobs import MachineReport
 from bot.runner_api.preflight.report import (

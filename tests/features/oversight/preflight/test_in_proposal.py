@@ -6,10 +6,10 @@ from unittest.mock import AsyncMock
 import pytest
 
 from bot.basics.vocabulary import HOUR, Language
-from bot.features.oversight.preflight.in_proposal.texts import render_preflight
+from bot.features.oversight.preflight.in_draft.texts import render_preflight
 from bot.features.oversight.preflight.reported import select_rows
 from bot.features.oversight.preflight.tools.thread_checks import ThreadChecks
-from bot.features.plans.drafts.proposal_notes import WriteProposalNote, read_note
+from bot.features.plans.drafts.comment_notes import WriteDraftCommentNote, read_note
 from bot.record.clients import ApiTokenGrant
 from bot.record.plain import to_plain
 from bot.runner_api.jobs import OfferedProfile, ReportJob, TakeJob
@@ -39,7 +39,7 @@ class Thread(AgentHarness, SplitHarness):
     def _attach_services(self, services):
         super()._attach_services(services)
         self.board = services.calls.ports.job_board
-        self.board.proposal_checker = ThreadChecks(services.preflight, services.runner.access, services.calls.ports)
+        self.board.draft_checker = ThreadChecks(services.preflight, services.runner.access, services.calls.ports)
 
     def receive(self, webhook):
         if self.held is None:
@@ -175,7 +175,7 @@ def test_note_does_not_hide_an_edit_that_came_after_the_approval():
 def test_tick_that_crosses_the_note_is_kept(is_attempted):
     thread = Thread().split()
     while not any(
-        isinstance(pending.action, WriteProposalNote) and pending.attempting == is_attempted
+        isinstance(pending.action, WriteDraftCommentNote) and pending.attempting == is_attempted
         for pending in thread.state.outbox.values()
     ):
         thread.advance()
@@ -193,7 +193,7 @@ def test_tick_that_crosses_the_note_is_kept(is_attempted):
 @pytest.mark.slow
 def test_proposal_from_before_an_upgrade_is_left_alone():
     thread = Thread()
-    thread.board.proposal_checker = None
+    thread.board.draft_checker = None
     thread.split().wait(2 * HOUR).crash_and_restart()
 
     assert thread.wait(60_000).note is None

@@ -3,7 +3,7 @@
 import pytest
 
 from bot.basics.vocabulary import Language
-from bot.features.agents.proposals.comment import WrittenIssue, render_checklist_row, render_issue_block
+from bot.features.agents.split_drafts.comment import WrittenIssue, render_checklist_row, render_issue_block
 from bot.features.oversight.preflight.tools.manual_steps import map_steps_between
 
 

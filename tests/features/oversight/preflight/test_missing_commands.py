@@ -4,7 +4,7 @@ import pytest
 
 from bot.basics.record import replace
 from bot.basics.vocabulary import Language
-from bot.features.oversight.preflight.in_proposal.texts import render_preflight
+from bot.features.oversight.preflight.in_draft.texts import render_preflight
 from bot.runner.jobs.kinds import preflight
 from bot.runner_api.preflight.jobs import MachineCheckInput
 from bot.runner_api.preflight.report import Preflight, Problem

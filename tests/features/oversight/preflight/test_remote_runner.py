@@ -10,7 +10,7 @@ import pytest
 
 from bot.api.rpc.caller import BotAddress
 from bot.basics.vocabulary import Duration, Language
-from bot.features.oversight.preflight.in_proposal.texts import render_preflight
+from bot.features.oversight.preflight.in_draft.texts import render_preflight
 from bot.features.oversight.preflight.operations import BASE_TESTS, CHECK, SEARCH
 from bot.features.oversight.preflight.reported import select_rows
 from bot.messaging.jsonrpc import Nothing

@@ -3,7 +3,7 @@
 import pytest
 
 from bot.features.oversight.preflight.tools.thread_checks import ThreadChecks
-from bot.record.looks import CopyState
+from bot.record.previews import CopyState
 from tests.features.agents.batches.harness import COPY, LookHarness, sight_copy
 
 

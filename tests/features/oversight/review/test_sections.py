@@ -9,8 +9,8 @@ from bot.features.oversight.review import sections
 from bot.features.oversight.review.plan_comment.rendering import KINDS_IN_MERGE_LIST, MAX_REVIEW_CHARS
 from bot.features.oversight.review.section_rows import Quote, Row, Subject
 from bot.features.oversight.review.sections import SectionKind
+from bot.findings.detail import FindingDetail
 from bot.findings.kinds import FindingKind
-from bot.findings.remark import Remark
 from bot.findings.wording import WordedFinding
 from bot.lab.sandbox import acts
 from tests.dashboard.night_harness import WEAKENED, NightHarness, Work
@@ -32,8 +32,8 @@ def build_row(kind, verdict, suffix=""):
         subjects=(Subject(verdict.item, verdict.pull_request),),
         has_titles=True,
         words=f"words of {kind}.{suffix}",
-        reasons=(WordedFinding(FindingKind.BROKE_OFF, None, f"reason of {kind}."),),
-        details=(Remark(f"remark of {kind}.", (f"name of {kind}.",)),),
+        reasons=(WordedFinding(FindingKind.EXITED_WITH_ERROR, None, f"reason of {kind}."),),
+        details=(FindingDetail(f"remark of {kind}.", (f"name of {kind}.",)),),
         quotes=(Quote(f"person of {kind}.{suffix}"), Quote(f"model of {kind}.{suffix}", is_by_model=True)),
     )
 

@@ -16,7 +16,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.clients import AgentAttemptEnding
 from bot.record.codec import encode_document
 from bot.record.inbound import ItemRefreshSweepDue
-from bot.record.observed import STAND_IN_USER_ID
+from bot.record.observed import PLACEHOLDER_USER_ID
 from bot.record.proof import (
     CommitProof,
     CriterionAnswer,
@@ -113,7 +113,7 @@ def test_check_has_the_most_doubtful_verdict_of_the_head(rows, conclusion, title
 
 def test_no_check_is_written_without_a_runner_an_adoption_a_read_branch_or_an_app():
     with_token = build_pull(WORK)
-    with_token.app = replace(APP, user=STAND_IN_USER_ID)
+    with_token.app = replace(APP, user=PLACEHOLDER_USER_ID)
     states = (build_pull(), build_pull(WORK, adopted=()), build_pull(WORK, read_branch("work")), with_token)
     assert [*map(build_check, states)] == [None] * 4
 

@@ -4,7 +4,7 @@ import pytest
 
 from bot.basics.record import replace
 from bot.basics.vocabulary import FOREVER, Permission
-from bot.features.plans.drafts.details import Cited, DraftEditedByPerson, ProposalSeen
+from bot.features.plans.drafts.details import Cited, DraftCommentSeen, DraftEditedByPerson
 from bot.features.plans.drafts.handlers import decide_approval
 from bot.features.plans.drafts.rule import decide_draft_inbound
 from bot.features.plans.drafts.table import OPEN_DRAFTS, Draft
@@ -18,7 +18,7 @@ from tests.state.harness import ANNA, API, BOB, INSTALLATION, ISSUE, NOW, apply_
 
 DRAFT = Draft(ISSUE, DraftPurpose.LINK_THEORY, Provenance(ANNA.id, ANNA.login, Permission.WRITE), NOW)
 STATE = build_state((OPEN_DRAFTS, "draft", replace(DRAFT, body="proposal", comment=4, stands=(Cited(ISSUE, ""),))))
-SEEN = ProposalSeen("draft", "proposal", since=NOW)
+SEEN = DraftCommentSeen("draft", "proposal", since=NOW)
 
 
 @pytest.mark.parametrize(

@@ -11,7 +11,7 @@ from bot.crews.port import CrewRequest, Finished, Step
 from bot.features.plans.drafts.facts import CrewAnswered, DraftEndReason, DraftTextRecorded
 from bot.features.plans.drafts.inbounds import CrewStepped
 from bot.features.plans.drafts.table import LINK_THEORY_SECTIONS, OPEN_DRAFTS
-from bot.features.plans.drafts.watchers.proposal_watcher import ProposalWatcher
+from bot.features.plans.drafts.watchers.comment_watcher import ProposalWatcher
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import Rates
 from bot.lab.sandbox.model.records import Reaction, User

@@ -6,8 +6,8 @@ from bot.basics.errors import Outage
 from bot.basics.vocabulary import DAY, HOUR, CommentId, Duration, Instant, Language
 from bot.features.agents.sessions.inbounds import SessionCalled, SessionVerb
 from bot.features.plans.drafts import handlers
+from bot.features.plans.drafts.comment_check import find_text_flaw
 from bot.features.plans.drafts.facts import DraftEndReason
-from bot.features.plans.drafts.proposal_check import find_text_flaw
 from bot.features.plans.drafts.texts import TEXTS
 from bot.features.plans.drafts.watchers.session_watcher import SessionWatcher
 from bot.features.plans.drafts.writers.session_notes_writer import MAX_SECTION_CHARS, update_session_part

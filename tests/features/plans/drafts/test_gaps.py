@@ -6,7 +6,7 @@ import pytest
 
 from bot.basics.vocabulary import HOUR, RepoName
 from bot.crews.port import Finished
-from bot.crews.proposal import Passage, Proposal
+from bot.crews.split_draft import Passage, SplitDraft
 from bot.lab.sandbox import acts
 from bot.record.draft import DraftAuthorKind
 from tests.features.agents.split.split_harness import FIRST
@@ -160,7 +160,7 @@ def test_sub_issue_with_the_words_of_a_gap_is_its_work():
 def test_issue_that_a_split_files_for_a_gap_is_its_work_also_after_an_edit():
     harness = start_with_gap()
     issue = replace(FIRST, repository="WAZAA", lines=(), quote=GAP, passages=(Passage(3, 3),))
-    finished = Finished((), DraftAuthorKind.CREW, proposal=Proposal((issue,), ()))
+    finished = Finished((), DraftAuthorKind.CREW, proposal=SplitDraft((issue,), ()))
     harness.course = replace(harness.course, crew=lambda job: ((), finished))
     say(harness, "/ecos split")
     say(harness, "/ecos approve")

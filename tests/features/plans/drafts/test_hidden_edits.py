@@ -4,7 +4,7 @@ from collections.abc import Callable
 
 import pytest
 
-from bot.features.plans.drafts.proposal_check import find_text_flaw
+from bot.features.plans.drafts.comment_check import find_text_flaw
 from bot.record.message import MistakeKind
 from bot.state.feature_tables.silence import get_silence_end
 from bot.text.section import set_section

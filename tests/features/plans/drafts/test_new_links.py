@@ -3,9 +3,9 @@
 import pytest
 
 from bot.basics.vocabulary import HOUR, Permission, RepoName, Visibility
+from bot.features.plans.drafts.comment_check import extract_draft_text, is_same_text
 from bot.features.plans.drafts.details import Cited
 from bot.features.plans.drafts.new_links import read_listed_items
-from bot.features.plans.drafts.proposal_check import extract_draft_text, is_same_text
 from bot.features.plans.drafts.table import Draft, is_section_edited_by_person
 from bot.lab.sandbox import acts
 from bot.record.draft import DraftPurpose

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.features.plans.drafts.proposal_closing import is_marked_closed
+from bot.features.plans.drafts.comment_closing import is_marked_closed
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.text.section import list_section_names
 from tests.features.oversight.awareness.team import PLAN, Team

@@ -2,10 +2,10 @@
 
 from bot.basics.record import replace
 from bot.basics.vocabulary import PinKind
-from bot.record.pins import PackageChange, PinFate, PinRehearsal, TriedPin
+from bot.record.pins import PackageChange, PinFate, PinTestInstall, TriedPin
 from bot.state.feature_tables.merge_tests import MERGE_TESTS, MergedFiles, MergeTest, MergeTestOutcome
 from bot.state.feature_tables.merges import LibraryPin
-from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests, UsedStandIn
+from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests, UsedUnmergedLibrary
 from tests.features.pulls.merging.canned_harness import HEAD
 from tests.features.pulls.merging.judge_harness import APP, LIB
 
@@ -13,7 +13,7 @@ NEW_SOURCE = PackageChange("leftpad", "3.0", "https://packages.example", has_new
 
 
 def make_rehearsal(fate="release", old_pins_pass=None, library=LIB, **fields):
-    return PinRehearsal(
+    return PinTestInstall(
         pins=(TriedPin(library.repo, "shop-lib", PinFate(fate)),), do_old_pins_pass=old_pins_pass, **fields
     )
 
@@ -26,7 +26,7 @@ def store_rehearsal(state, rehearsal, pull=APP, library=LIB, *, obstacle=None, *
     """Say that ``library`` stood in for a pin of ``pull``, and return that pin."""
     head = state.head_commits.get(pull, HEAD)
     pin = replace(LibraryPin(library.repo, "uv", "shop-lib", PinKind.RELEASE), **pin_fields)
-    result = CommitResult(head, "base", "coder", stand_ins=(UsedStandIn(pin, (library,)),))
+    result = CommitResult(head, "base", "coder", stand_ins=(UsedUnmergedLibrary(pin, (library,)),))
     PULL_TESTS.put(state, pull, PullTests((result,), obstacle), 1)
     if rehearsal:
         outcome = MergeTestOutcome.FAILED if rehearsal.has_failed else MergeTestOutcome.PASSED

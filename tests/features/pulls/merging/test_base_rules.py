@@ -12,7 +12,7 @@ from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.features.pulls.merging.request.candidate import WAIT_FOR_GITHUB, ReadyToMerge
 from bot.lab.sandbox import acts
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
-from bot.record.observed import STAND_IN_USER_ID
+from bot.record.observed import PLACEHOLDER_USER_ID
 from bot.record.policy import MergeMethod
 from bot.state.feature_tables.merges import LibraryPin, MergeStage
 from tests.features.pulls.merging.canned_harness import CannedDesk, pin, show_branch, show_pull, show_user
@@ -114,7 +114,7 @@ def test_rules_are_read_although_github_says_only_that_the_dependent_is_behind(r
     assert desk.judge(APP) == move
 
 
-@pytest.mark.parametrize(("user", "is_forbidden"), [(STAND_IN_USER_ID, True), (99, False)], ids=["token", "App"])
+@pytest.mark.parametrize(("user", "is_forbidden"), [(PLACEHOLDER_USER_ID, True), (99, False)], ids=["token", "App"])
 def test_token_whose_owner_may_not_push_stops_the_merge_beforehand(user, is_forbidden):
     desk = CannedDesk(answers={"lib": {"permissions": {"push": False}}})
     desk.state.app = replace(desk.state.app, user=user)

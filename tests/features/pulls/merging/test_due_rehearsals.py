@@ -8,14 +8,14 @@ from bot.basics.record import replace
 from bot.basics.vocabulary import ItemState, PinKind, RepoName
 from bot.features.pulls.merging.guards.stored_facts import collect_stored_facts
 from bot.features.pulls.merging.testing.tested import judge_merge_test
-from bot.record.pins import PinRehearsal
+from bot.record.pins import PinTestInstall
 from bot.record.policy import BaseBranch, Policy
 from bot.record.snapshots import Branches
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.merge_tests import MERGE_TESTS, MergedFiles, MergeTest, MergeTestOutcome
 from bot.state.feature_tables.merges import AnnouncedMergeTest, LibraryPin
-from bot.state.feature_tables.pin_rehearsals import is_rehearsal_due
-from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests, UsedStandIn
+from bot.state.feature_tables.pin_test_installs import is_test_install_due
+from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests, UsedUnmergedLibrary
 from bot.state.feature_tables.repairs import REPAIRS, RepairState, Request
 from tests.features.pulls.merging.canned_harness import HEAD, NEW, TIP, CannedDesk, pin, show_branch
 from tests.features.pulls.merging.judge_harness import APP, LIB, NOW, OTHER, list_rows
@@ -23,12 +23,12 @@ from tests.features.pulls.merging.judge_harness import APP, LIB, NOW, OTHER, lis
 
 def make_rehearsal(outcome="passed", *, app=HEAD, library=HEAD):
     files = (MergedFiles(APP.repo, (TIP, app)), MergedFiles(LIB.repo, (TIP, library)))
-    return MergeTest(MergeTestOutcome(outcome), files, rehearsal=PinRehearsal(has_failed=outcome == "failed"))
+    return MergeTest(MergeTestOutcome(outcome), files, rehearsal=PinTestInstall(has_failed=outcome == "failed"))
 
 
 def make_desk(tests, *, requested=OTHER, library=ItemState.OPEN, awaits_repair=False):
     desk = CannedDesk(pin(requested))
-    stand_in = UsedStandIn(LibraryPin(LIB.repo, "uv", "lib", PinKind.COMMIT), (LIB,))
+    stand_in = UsedUnmergedLibrary(LibraryPin(LIB.repo, "uv", "lib", PinKind.COMMIT), (LIB,))
     desk.put(PULL_TESTS, APP, PullTests((CommitResult(HEAD, TIP, "kilo", stand_ins=(stand_in,)),)))
     desk.put(MERGE_TESTS, APP, tuple(tests))
     desk.put(REPAIRS, APP, RepairState(requests=(Request("dependency-changed:1", NOW),) * awaits_repair))
@@ -55,7 +55,7 @@ REHEARSALS = {
 
 @pytest.mark.parametrize(("tests", "options", "is_due"), **list_rows(REHEARSALS))
 def test_pins_are_tried_once_for_the_same_heads(tests, options, is_due):
-    assert is_rehearsal_due(APP, make_desk(tests, **options).state) is is_due
+    assert is_test_install_due(APP, make_desk(tests, **options).state) is is_due
 
 
 def give_library_a_base(desk, into):
@@ -80,7 +80,7 @@ def test_pins_are_tried_again_once_the_library_goes_into_another_branch_with_the
 
     halt = asyncio.run(judge_merge_test(requested.make_candidate(1), requested.send))
 
-    assert is_rehearsal_due(APP, unrequested.state) is (rehearsed != into)
+    assert is_test_install_due(APP, unrequested.state) is (rehearsed != into)
     assert (halt and halt.note.cause) == ("test-due" if rehearsed != into else None)
 
 

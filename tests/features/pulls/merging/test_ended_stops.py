@@ -25,7 +25,7 @@ from tests.replica.harness import parse_issue_name
 FOR_APP = MergeNote(MergeCause.DEPENDENT_STOPPED, items=(APP,))
 RUNNING = HaltedPull(APP, MergeStage.WAITING, MergeNote(MergeCause.CHECKS_RUNNING))
 HELD_LIBRARY = {LIB: StopRecheck(MergeStage.DEPENDENCY, FOR_APP)}
-MENDED = {LIB: NO_STOP, APP: NO_STOP}
+FIXED = {LIB: NO_STOP, APP: NO_STOP}
 
 
 def stop_at_app(stage, cause):
@@ -41,17 +41,17 @@ def read_brief(desk):
 @pytest.mark.parametrize(
     ("stage", "cause", "held", "expected"),
     [
-        ("conflict", None, (), MENDED),
-        ("conflict", None, (RUNNING,), MENDED),
-        ("checks-failed", "checks-failed", (), MENDED),
+        ("conflict", None, (), FIXED),
+        ("conflict", None, (RUNNING,), FIXED),
+        ("checks-failed", "checks-failed", (), FIXED),
         ("checks-failed", "checks-failed", (RUNNING,), HELD_LIBRARY),
-        ("dependency", None, (), MENDED),
-        ("dependency", "branch-red", (), MENDED),
-        ("no-right", None, (), MENDED),
-        ("forbidden", None, (), MENDED),
-        ("expired", "checks-missing", (), MENDED),
+        ("dependency", None, (), FIXED),
+        ("dependency", "branch-red", (), FIXED),
+        ("no-right", None, (), FIXED),
+        ("forbidden", None, (), FIXED),
+        ("expired", "checks-missing", (), FIXED),
         ("forbidden", "no-workflow-right", (), HELD_LIBRARY),
-        ("checks-failed", "test-failed", (), MENDED),
+        ("checks-failed", "test-failed", (), FIXED),
         ("checks-failed", "test-fault", (), HELD_LIBRARY),
         ("changes-requested", None, (), HELD_LIBRARY),
     ],

@@ -24,13 +24,13 @@ from bot.features.pulls.merging.tools.service import fetch_judged_listing
 from bot.github.shared_reads import SharedReads, run_in_turn
 from bot.orchestrator.say.replies import render_reply
 from bot.record.link import Provenance
-from bot.record.observed import STAND_IN_USER_ID
+from bot.record.observed import PLACEHOLDER_USER_ID
 from bot.record.policy import Policy
 from bot.record.snapshots import Actor, Branches
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth, BranchObservation, Landing
 from bot.state.feature_tables.merges import AnnouncedMergeTest, LibraryPin, MergeCause, MergeStage
-from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PinObstacle, PullTests, UsedStandIn
+from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PinObstacle, PullTests, UsedUnmergedLibrary
 from bot.state.feature_tables.removed_work import REMOVED_WORK, RemovedWork
 from bot.state.feature_tables.repairs import REPAIRS, RepairState, Request
 from tests.features.pulls.merging.canned_harness import (
@@ -110,7 +110,7 @@ def test_requester_who_has_lost_the_right_to_write_merges_nothing():
     assert CannedDesk(by=Actor(USER_IDS["tom"], "tom")).judge() == stop("no-right")
 
 
-@pytest.mark.parametrize(("user", "next_move"), [(99, stop("pushers-unknown")), (STAND_IN_USER_ID, MERGE)])
+@pytest.mark.parametrize(("user", "next_move"), [(99, stop("pushers-unknown")), (PLACEHOLDER_USER_ID, MERGE)])
 def test_hidden_list_of_who_may_push_is_left_to_github_only_with_the_requesters_own_token(user, next_move):
     desk = CannedDesk(answers={MAIN: show_branch(protected=True), "/user": show_user("anna")})
     desk.state.app = replace(desk.state.app, user=user)
@@ -282,7 +282,7 @@ LIBRARY_PIN = LibraryPin(LIB.repo, "uv", "lib", PinKind.COMMIT)
 
 
 def use_stand_in(desk):
-    result = CommitResult(HEAD, TIP, "kilo", stand_ins=(UsedStandIn(LIBRARY_PIN, (LIB,)),))
+    result = CommitResult(HEAD, TIP, "kilo", stand_ins=(UsedUnmergedLibrary(LIBRARY_PIN, (LIB,)),))
     desk.put(PULL_TESTS, APP, PullTests((result,)))
     desk.state.head_commits = desk.state.head_commits.set(APP, HEAD)
 

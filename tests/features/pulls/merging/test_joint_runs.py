@@ -4,8 +4,8 @@ from copy import replace
 
 import pytest
 
-from bot.features.agents.runs.joint_rules import build_retest_request
 from bot.features.agents.runs.push_guard import WAITS_TO_MERGE_MESSAGE
+from bot.features.agents.runs.shared_run_rules import build_retest_request
 from bot.features.pulls.merging.request.arguments import ListMerge, RequestMerge
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding

@@ -99,15 +99,15 @@ def test_red_main_and_half_merged_plan_need_the_person_until_they_are_mended():
     assert desk.get_item_id(FIRST) not in LANDINGS.of(desk.state)
 
 
-@pytest.mark.parametrize("is_mended", [False, True])
+@pytest.mark.parametrize("is_fixed", [False, True])
 @pytest.mark.long
-def test_request_goes_on_despite_checks_or_right_after_main_was_mended(is_mended):
-    desk = start_with_green_main(polls=is_mended)
+def test_request_goes_on_despite_checks_or_right_after_main_was_mended(is_fixed):
+    desk = start_with_green_main(polls=is_fixed)
     set_main_status(desk, "failure")
     desk.settle()
-    if is_mended:
+    if is_fixed:
         set_main_status(desk, "success")
-    desk.merge(despite_checks=not is_mended)
+    desk.merge(despite_checks=not is_fixed)
     assert desk.list_merged() == list(PULLS)
 
 

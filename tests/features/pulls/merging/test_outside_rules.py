@@ -8,26 +8,26 @@ import pytest
 from bot.basics.vocabulary import ChangeReach, Language, PinKind, Visibility
 from bot.features.pulls.merging.findings.listing import MergeScope, build_known_requested_pulls, list_warnings
 from bot.features.pulls.merging.findings.warnings import word_warnings
-from bot.features.pulls.merging.outside.announcing import add_outside_users, list_pulls_reaching
-from bot.features.pulls.merging.outside.guard import judge_user_tests
+from bot.features.pulls.merging.outside.announcing import add_outside_dependents, list_pulls_reaching
+from bot.features.pulls.merging.outside.guard import judge_dependent_tests
 from bot.orchestrator.say.audience import Audience
 from bot.record.fact import RepositoryObserved
 from bot.record.merge_tests import MergeTestRegistration, RepositoryPattern
 from bot.record.policy import Agent
 from bot.state.feature_tables.merge_tests import (
-    USER_TESTS,
+    DEPENDENT_TESTS,
     MergedFiles,
     MergeTest,
     MergeTestGap,
     MergeTestOutcome,
     UncheckedCommand,
 )
-from bot.state.feature_tables.merges import AnnouncedMergeTest, LibraryPin, OutsideUser, UntestedReason
+from bot.state.feature_tables.merges import AnnouncedMergeTest, LibraryPin, OutsideDependent, UntestedReason
 from bot.state.feature_tables.uses import MANIFEST_SUMMARIES, ManifestSummary, Use
 from tests.features.pulls.merging.canned_harness import HEAD, NAMES, NEW, TIP, CannedDesk, pin
 from tests.features.pulls.merging.judge_harness import APP, LIB, OTHER, REQUEST_ENTRY, SITE
 
-FOLLOWER = OutsideUser(APP.repo, follows_branch=True, tester="coder")
+FOLLOWER = OutsideDependent(APP.repo, follows_branch=True, tester="coder")
 USER_FILES = MergedFiles(APP.repo, (TIP,))
 LIBRARY_FILES = MergedFiles(LIB.repo, (TIP, HEAD))
 LINT = (UncheckedCommand("lint", "lint"),)
@@ -45,7 +45,7 @@ def make_desk(*requested, tests=()):
     names = tuple(repository.snapshot.name for repository in desk.state.repositories.values())
     desk.state.policy = replace(desk.state.policy, agents=(Agent("coder", repositories=names),))
     add_use(desk, APP, LIB)
-    desk.put(USER_TESTS, LIB, tuple(tests))
+    desk.put(DEPENDENT_TESTS, LIB, tuple(tests))
     return desk
 
 
@@ -55,7 +55,7 @@ def make_test(outcome="passed", **fields):
 
 
 def list_users(desk, *pulls, registrations=(REGISTRATION,), is_named=True):
-    return add_outside_users(pulls or [pin()], desk.state, lambda _: is_named, registrations)[0].outside_users
+    return add_outside_dependents(pulls or [pin()], desk.state, lambda _: is_named, registrations)[0].outside_users
 
 
 def change_repository(desk, pull, **fields):
@@ -132,7 +132,7 @@ RESULTS = {
 def test_merge_goes_on_only_with_a_current_pass_or_what_the_list_named(announced, tests, stage):
     desk = make_desk(pin(outside_users=(replace(FOLLOWER, **announced),)), tests=tests)
 
-    hold = asyncio.run(judge_user_tests(desk.make_candidate(), desk.send, TIP))
+    hold = asyncio.run(judge_dependent_tests(desk.make_candidate(), desk.send, TIP))
 
     assert (hold and hold.stage) == stage
 
@@ -175,7 +175,7 @@ def test_users_are_named_and_tested_only_if_the_read_change_can_reach_them(reach
     add_use(desk, OTHER, LIB, follows=False)  # A submodule.
     requested = replace(requested, reach=ChangeReach(reach))
 
-    (listed,) = add_outside_users([requested], desk.state, lambda _: True, (REGISTRATION,))
+    (listed,) = add_outside_dependents([requested], desk.state, lambda _: True, (REGISTRATION,))
 
     assert {NAMES[user.repo] for user in listed.outside_users} == reached
     assert listed.spares_followers is ("app" not in reached)

@@ -14,7 +14,7 @@ from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.merge_tests import RepositoryPattern
 from bot.record.plain import from_plain, to_plain
 from bot.runner_api.jobs import OfferedProfile, ReportJob, TakeJob
-from bot.runner_api.merge_tests import ReportedFiles, ReportUserTest, UserTestJob
+from bot.runner_api.merge_tests import DependentTestJob, ReportDependentTest, ReportedFiles
 from bot.runner_api.preflight.report import PreflightRequest, Problem
 from bot.runner_api.runs import Enroll
 from tests.dashboard.night_harness import NightHarness, Work
@@ -57,14 +57,14 @@ class UserDesk(MergeHarness):
 
     def report_failure(self):
         leased = self.ask(self.job_request).job
-        job = from_plain(UserTestJob, leased.order.content)
+        job = from_plain(DependentTestJob, leased.order.content)
         (head,) = job.heads
         store = self.world.store
         files = (
             ReportedFiles(job.user.id, (tip(store, job.user.id),)),
             ReportedFiles(head.repository_id, (tip(store, head.repository_id), head.commit)),
         )
-        result = to_plain(ReportUserTest("failed", files, new_failures=("test_vat",)))
+        result = to_plain(ReportDependentTest("failed", files, new_failures=("test_vat",)))
         assert self.ask(ReportJob(lease=leased.lease, result=result, is_last=True)).is_recorded
         self.settle()
 
@@ -112,7 +112,7 @@ def test_one_step_proposes_an_issue_for_a_user_whose_first_was_dropped(by_commen
     desk.do(acts.CloseIssue, dropped, completed=False)
     desk.write("/ecos plan")
     findings = desk.ask(PreflightRequest(desk.plan, test_bases=False)).findings
-    assert [row.detail for row in findings if row.problem is Problem.OUTSIDE_USERS] == ["`gerivdb/Extension`"]
+    assert [row.detail for row in findings if row.problem is Problem.OUTSIDE_DEPENDENTS] == ["`gerivdb/Extension`"]
 
     if by_comment:
         desk.write(re.search("/ecos split [^`]+", desk.read_last_comment())[0])

@@ -6,12 +6,16 @@ from copy import replace
 import pytest
 
 from bot.basics.vocabulary import PinKind, RepoName
-from bot.features.pulls.merging.pins.pin_coverage import are_changes_covered, judge_new_rehearsal, list_unshown_changes
+from bot.features.pulls.merging.pins.pin_coverage import (
+    are_changes_covered,
+    judge_new_test_install,
+    list_unshown_changes,
+)
 from bot.features.pulls.merging.request.candidate import AnnouncedCommit
-from bot.record.pins import PackageChange, PinFate, PinRehearsal, TriedPin
+from bot.record.pins import PackageChange, PinFate, PinTestInstall, TriedPin
 from bot.record.policy import BaseBranch, Policy
 from bot.state.feature_tables.merges import LibraryPin
-from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests, UsedStandIn
+from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests, UsedUnmergedLibrary
 from tests.features.pulls.merging.canned_harness import (
     HEAD,
     NEW,
@@ -29,7 +33,7 @@ MAIN = [OLD, MERGE, LATER, TIP]
 PINS = (LibraryPin(LIB.repo, "uv", "lib", PinKind.COMMIT), LibraryPin(OTHER.repo, "uv", "other", PinKind.RELEASE))
 UNITS = PackageChange("units", "2.0", "registry", "hash")
 LIBRARY = PackageChange("lib", MERGE, "git", "hash")
-SHOWN = PinRehearsal(changes=(UNITS, PackageChange("lib", "", "renamed", has_new_source=True)), do_old_pins_pass=True)
+SHOWN = PinTestInstall(changes=(UNITS, PackageChange("lib", "", "renamed", has_new_source=True)), do_old_pins_pass=True)
 PINNED = pin(APP, pins=PINS, rehearsal=SHOWN)
 CHANGES = {
     "as shown": (UNITS, True),
@@ -75,7 +79,7 @@ def make_desk(requested=PINNED, **library_pull):
             common = [commit for commit in history if commit in other_history]
             answers[f"lib/compare/{first}...{second}"] = {"merge_base_commit": {"sha": common[-1]}}
     desk = CannedDesk(requested, answers=answers)
-    stood_in = CommitResult(HEAD, TIP, "kilo", stand_ins=(UsedStandIn(PINS[0], (LIB,)),))
+    stood_in = CommitResult(HEAD, TIP, "kilo", stand_ins=(UsedUnmergedLibrary(PINS[0], (LIB,)),))
     desk.put(PULL_TESTS, APP, PullTests((stood_in, CommitResult(NEW, TIP, "kilo", moved_from=HEAD))))
     return desk
 
@@ -94,7 +98,7 @@ COMMITS = {
 @pytest.mark.parametrize(("commit", "library_pull", "is_covered"), **list_rows(COMMITS))
 def test_pin_must_name_the_merge_or_a_descendant_on_the_default_branch(commit, library_pull, is_covered, was_shown):
     changes = (replace(LIBRARY, version=commit),)
-    requested = replace(PINNED, rehearsal=PinRehearsal(changes=changes) if was_shown else None)
+    requested = replace(PINNED, rehearsal=PinTestInstall(changes=changes) if was_shown else None)
     desk = make_desk(requested, **library_pull)
     assert asyncio.run(are_changes_covered(changes, requested, desk.state, desk.send)) is is_covered
 
@@ -145,7 +149,7 @@ NEW_REHEARSALS = {
 
 @pytest.mark.parametrize(("found", "request_fields", "names"), **list_rows(NEW_REHEARSALS))
 def test_new_rehearsal_stops_the_merge_if_it_finds_what_the_list_did_not_show(found, request_fields, names):
-    hold = judge_new_rehearsal(replace(SHOWN, **found), replace(PINNED, **request_fields))
+    hold = judge_new_test_install(replace(SHOWN, **found), replace(PINNED, **request_fields))
     assert hold == (None if names is None else stop("checks-failed", "pins-changed", names=names))
 
 
@@ -153,5 +157,7 @@ def test_new_rehearsal_stops_the_merge_if_it_finds_what_the_list_did_not_show(fo
     ("library", "stops"), [({}, False), ({"pins": PINS}, True), ({"pins": PINS, "awaits_pins": True}, False)]
 )
 def test_first_rehearsal_stops_the_merge_if_it_needs_a_release_that_a_library_would_not_wait_for(library, stops):
-    hold = judge_new_rehearsal(PinRehearsal(do_old_pins_pass=False), replace(PINNED, rehearsal=None), [pin(**library)])
+    hold = judge_new_test_install(
+        PinTestInstall(do_old_pins_pass=False), replace(PINNED, rehearsal=None), [pin(**library)]
+    )
     assert bool(hold) is stops

@@ -9,14 +9,14 @@ from bot.cli.plans.merge_summary import describe_summary
 from bot.cli.plans.review import show_review
 from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.oversight.review.builder import describe_review
+from bot.features.pulls.merging.pins.pin_test_install_texts import PinReader, list_pin_side_effects
 from bot.features.pulls.merging.pins.pin_texts import announce_pins, describe_pin_stage
-from bot.features.pulls.merging.pins.rehearsal_texts import PinReader, list_pin_side_effects
 from bot.features.pulls.merging.predicting.listing import MergeListing
 from bot.features.pulls.merging.replies import MergeAccepted, MergeFinished
 from bot.features.pulls.merging.request.pin_choice import decide_pins
 from bot.features.pulls.merging.tools.description import describe_merge
 from bot.record.fact import RepositoryObserved
-from bot.record.pins import KeptPin, PackageChange, PinRehearsal
+from bot.record.pins import KeptPin, PackageChange, PinTestInstall
 from bot.record.plain import to_plain
 from bot.state.feature_tables.merges import MergeCause, MergeNote, MergeStage
 from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PinObstacle, PullTests
@@ -49,8 +49,8 @@ FATES = {
         "update the version by hand",
     ),
     "untried": (None, {}, "have not been tried yet"),
-    "failed": (PinRehearsal(has_failed=True), {}, "`ecos run logs 'acme/app#9'`"),
-    "indirect": (PinRehearsal(), {"is_indirect": True}, "which another library requires"),
+    "failed": (PinTestInstall(has_failed=True), {}, "`ecos run logs 'acme/app#9'`"),
+    "indirect": (PinTestInstall(), {"is_indirect": True}, "which another library requires"),
     "indirect in the lock": (make_rehearsal("moves"), {"is_indirect": True}, "adds a commit that requires"),
 }
 

@@ -20,10 +20,10 @@ from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.commits import tip
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.record.clients import AgentAttemptEnding
-from bot.record.looks import COPY_PROFILE
 from bot.record.merge_tests import MergeTestRegistration, RepositoryPattern
 from bot.record.payload import Received
 from bot.record.policy import Agent, BaseBranch
+from bot.record.previews import COPY_PROFILE
 from bot.runner.agents.profiles import load_script
 from bot.runner.jobs.offered_profiles import offer_profile
 from bot.runner_api.jobs import OfferedProfile, TakeJob

@@ -13,7 +13,7 @@ from bot.features.pulls.merging.request.candidate import Halt
 from bot.features.pulls.merging.testing.tested import MAX_AGE_OF_EXCUSE, judge_merge_test
 from bot.features.pulls.merging.testing.testers import choose_merge_test, must_test_later
 from bot.github.shared_reads import SharedReads, run_in_turn
-from bot.record.pins import KeptPin, PinRehearsal
+from bot.record.pins import KeptPin, PinTestInstall
 from bot.record.snapshots import Branches
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.merge_tests import (
@@ -29,7 +29,7 @@ from bot.state.feature_tables.pull_tests import (
     PULL_TESTS,
     CommitResult,
     PullTests,
-    UsedStandIn,
+    UsedUnmergedLibrary,
     find_pin_stage,
     list_unmoved_pins,
     may_fail_for_old_pins,
@@ -218,9 +218,9 @@ REHEARSALS = {
     "none": ([], "test-due"),
     "by a runner that tries no pins": ([make_test()], None),
     "earlier, without a rehearsal": ([make_test(entry=EARLIER)], "test-due"),
-    "earlier rehearsal": ([make_test(entry=EARLIER, rehearsal=PinRehearsal())], None),
-    "failed rehearsal": ([make_test("failed", rehearsal=PinRehearsal(has_failed=True))], "pins-failed"),
-    "rehearsal with news": ([make_test(rehearsal=PinRehearsal(needs_review=True))], "pins-changed"),
+    "earlier rehearsal": ([make_test(entry=EARLIER, rehearsal=PinTestInstall())], None),
+    "failed rehearsal": ([make_test("failed", rehearsal=PinTestInstall(has_failed=True))], "pins-failed"),
+    "rehearsal with news": ([make_test(rehearsal=PinTestInstall(needs_review=True))], "pins-changed"),
 }
 
 
@@ -228,7 +228,7 @@ REHEARSALS = {
 def test_dependent_is_tested_with_its_stand_in_and_its_moved_pins_before_its_library_is_merged(tests, cause):
     desk = CannedDesk(pin(APP), pin(announced_test=PLAN))
     desk.link(LIB, APP)
-    stand_in = UsedStandIn(LibraryPin(APP.repo, "uv", "app", PinKind.COMMIT), (APP,))
+    stand_in = UsedUnmergedLibrary(LibraryPin(APP.repo, "uv", "app", PinKind.COMMIT), (APP,))
     desk.put(PULL_TESTS, LIB, PullTests((replace(RESULT, base=NEW, stand_ins=(stand_in,)),)))
     desk.put(MERGE_TESTS, LIB, tuple(replace(test, has_stand_ins=True) for test in tests))
     hold = asyncio.run(judge_merge_test(desk.make_candidate(1), desk.send))
@@ -238,7 +238,7 @@ def test_dependent_is_tested_with_its_stand_in_and_its_moved_pins_before_its_lib
 @pytest.mark.parametrize(("head", "stage"), [(HEAD, None), (NEW, PinStage.UNMERGED)])
 def test_head_needs_its_pins_moved_until_it_has_passed_without_stand_ins(head, stage):
     unknown_pull = IssueId(APP.repo, 404)
-    stand_in = UsedStandIn(LibraryPin(APP.repo, "uv", "app", PinKind.COMMIT), (unknown_pull,))
+    stand_in = UsedUnmergedLibrary(LibraryPin(APP.repo, "uv", "app", PinKind.COMMIT), (unknown_pull,))
     desk = CannedDesk()
     desk.put(PULL_TESTS, LIB, PullTests((replace(RESULT, commit="first", stand_ins=(stand_in,)), RESULT)))
     assert find_pin_stage(LIB, head, desk.state) is stage
@@ -249,7 +249,7 @@ def test_head_needs_its_pins_moved_until_it_has_passed_without_stand_ins(head, s
     [({}, True), ({"awaits_pins": True}, False), ({"stage": MergeStage.CHECKS_FAILED}, False), ({"pull": APP}, False)],
 )
 def test_kept_pin_is_settled_only_for_a_request_that_does_not_wait_for_it(request_fields, is_settled):
-    stand_in = UsedStandIn(LibraryPin(APP.repo, "uv", "app", PinKind.RELEASE), ())
+    stand_in = UsedUnmergedLibrary(LibraryPin(APP.repo, "uv", "app", PinKind.RELEASE), ())
     results = (replace(RESULT, stand_ins=(stand_in,)),)
     desk = CannedDesk(pin(**request_fields))
     desk.put(PULL_TESTS, LIB, PullTests(add_result(results, replace(RESULT, kept_pins=(KeptPin(APP.repo, "app"),)))))

@@ -16,7 +16,7 @@ from bot.lab.sandbox.faults import Fault, FaultSchedule, LateWrite, Rates, Rule,
 from bot.messaging.database import LazyDatabase
 from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.record.inbound import TerminalCommandSubmitted
-from bot.record.observed import STAND_IN_USER_ID
+from bot.record.observed import PLACEHOLDER_USER_ID
 from bot.record.payload import Decided, Received
 from bot.runner_api.agent_tools import Context, Discovered
 from bot.state.feature_tables.claims import CLAIMS
@@ -73,7 +73,7 @@ def test_own_issue_events_are_recognized_when_the_local_clock_is_an_hour_off(ahe
     assert harness.list_labels(CHORE) == ["blocked"]
     github = harness.replica._ports.github
     events = harness.run(github.send(Call(None, "GET", "/repos/gerivdb/WAZAA/issues/events")))
-    assert {event["actor"]["id"] for event in events.body} == {STAND_IN_USER_ID}
+    assert {event["actor"]["id"] for event in events.body} == {PLACEHOLDER_USER_ID}
 
 
 @pytest.mark.parametrize("fault", [TimeoutAfter(), TimeoutBefore(), LateWrite(Duration(14_000))])
@@ -213,10 +213,10 @@ def test_agent_filed_issues_and_ecos_replies_do_not_count_as_the_token_owners_te
     body = "```\n/ecos link #29\nDepends on FLUENCE#20"
     harness.call("ada", Discovered("Part of #29", body, item=CHORE))
     harness.catch_up().edit_body("anna", "WAZAA#32", "All of it anew")
-    assert harness.state.items[harness.get_item_id("WAZAA#32")].author.id == STAND_IN_USER_ID
+    assert harness.state.items[harness.get_item_id("WAZAA#32")].author.id == PLACEHOLDER_USER_ID
     assert harness.list_links(confirmed=False) == {("WAZAA#32", "relates", CHORE)}
     assert harness.list_reply_texts("WAZAA#32") == []
-    assert harness.catch_up().state.items[harness.get_item_id("WAZAA#32")].author.id == STAND_IN_USER_ID
+    assert harness.catch_up().state.items[harness.get_item_id("WAZAA#32")].author.id == PLACEHOLDER_USER_ID
     told = harness.call("ada", Context(CHORE, untrusted=True))
     assert [decision["text"] for decision in told["decisions"]] == ["Use SQLite."]
     assert not told["untrusted"]

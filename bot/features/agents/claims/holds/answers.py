@@ -5,7 +5,7 @@ A comment, the dashboard or ``ecos answer`` answers it. Deleting its comment or 
 
 from collections.abc import Iterator
 
-from bot.api.remarks import has_words_for_thread
+from bot.api.feedback import has_words_for_thread
 from bot.basics.record import replace
 from bot.basics.vocabulary import ItemState, Permission
 from bot.features.agents.claims.facts import LapsesCleared
@@ -94,7 +94,7 @@ def _decide_submitted_answer(form: AnswerSubmitted | NoChangeConfirmed, situatio
 def _may_be_answer(written: CommentWritten, state: State) -> bool:
     """Return whether the comment is the stored answer of the last question, or follows an open question.
 
-    No comment answers a proposal to drop the issue as "not planned": only closing it or a release decides
+    No comment answers a draft to drop the issue as "not planned": only closing it or a release decides
     that. Nor does one answer on a person's pull request, where "I'll do it myself" must not lead to a push.
     """
     questions = QUESTIONS.of(state).get(written.item.id)

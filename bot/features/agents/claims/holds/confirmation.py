@@ -14,7 +14,7 @@ from bot.record.action import Action
 from bot.record.kind import kind
 from bot.state.feature_tables.batches import find_accepted_no_change
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
-from bot.state.feature_tables.joint_runs import has_state
+from bot.state.feature_tables.shared_runs import has_state
 
 
 @kind("close-unchanged")

@@ -1,4 +1,4 @@
-"""Has a failed workflow run once more when an agent finds nothing to mend. The functions are pure.
+"""Has a failed workflow run once more when an agent finds nothing to fix. The functions are pure.
 
 These rules mark the run, and ``features/pulls/ci`` starts it. If the agent reported its finding as a question, that
 question is withheld until the new result is known, since nobody is needed if the workflow passes.

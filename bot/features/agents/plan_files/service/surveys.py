@@ -5,13 +5,13 @@ from bot.basics.vocabulary import RepoId
 from bot.features.agents.batches.copy_names import parse_source
 from bot.features.agents.batches.survey import Survey, describe_survey
 from bot.features.agents.batches.surveying import make_survey
-from bot.features.agents.looks.asking import LookFailed
-from bot.features.agents.plan_files.arguments import LookReport, TypedPlan
+from bot.features.agents.plan_files.arguments import PreviewReport, TypedPlan
 from bot.features.agents.plan_files.placement import Placement, move_home_to_change, narrow_to_copies
 from bot.features.agents.plan_files.refusal import FileRefusalReason, FileRefused
+from bot.features.agents.previews.asking import PreviewFailed
 from bot.features.agents.split.choice.rule import ChoiceScope
 from bot.orchestrator.say.audience import Audience
-from bot.record.looks import CopySource, LookQuestion
+from bot.record.previews import CopySource, PreviewQuestion
 from bot.state.model import State
 from bot.text.equal_diffs import group_equal
 from bot.text.plain import to_plain_line
@@ -34,17 +34,17 @@ def resolve_typed_source(typed: TypedPlan, scope: ChoiceScope) -> CopySource | N
 
 async def survey_placement(
     calls: Calls, typed: TypedPlan, placement: Placement, source: CopySource | None
-) -> tuple[Placement, LookReport]:
+) -> tuple[Placement, PreviewReport]:
     """Look at the repositories of ``placement``, and return it without those that the change is not for.
 
     Raises FileRefused.
     """
-    question = LookQuestion(script=typed.script, copy=source, task=typed.text)
+    question = PreviewQuestion(script=typed.script, copy=source, task=typed.text)
     try:
         survey = await make_survey(
             placement.repos, question, placement.repos[0], calls, adds_copies=bool(typed.repositories)
         )
-    except LookFailed as failure:
+    except PreviewFailed as failure:
         raise FileRefused("", FileRefusalReason.NOT_FOUND, str(failure)) from failure
     state = calls.state
     if not (survey.repos or survey.failures):
@@ -58,7 +58,7 @@ async def survey_placement(
         f"{', '.join(_get_name(sighting.repo, state) for sighting in group)}: {group[0].fault}"
         for group in group_equal(survey.failures, lambda sighting: sighting.fault)
     )
-    return placement, LookReport("\n\n".join(describe_survey(survey, readers)), tuple(faults), survey.has_changes)
+    return placement, PreviewReport("\n\n".join(describe_survey(survey, readers)), tuple(faults), survey.has_changes)
 
 
 def _explain_empty_survey(survey: Survey, typed: TypedPlan, state: State) -> str:

@@ -8,7 +8,6 @@ from itertools import count
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.basics.vocabulary import IssueId, RepoId, Visibility
-from bot.features.agents.looks.asking import LookFailed
 from bot.features.agents.plan_files.arguments import TypedPlan, TypedPlanAnswer, TypedPlanConfirmed, TypedPlanPreview
 from bot.features.agents.plan_files.master_issue import PlanFile, list_master_issues
 from bot.features.agents.plan_files.open_work import require_work
@@ -24,16 +23,17 @@ from bot.features.agents.plan_files.service.surveys import resolve_typed_source,
 from bot.features.agents.plan_files.service.writing import write_master_issue
 from bot.features.agents.plan_files.typed_text import build_typed_plan_text, clean_typed_text
 from bot.features.agents.plan_files.unplanned import find_requested_issue, require_one_issue
-from bot.features.agents.proposals.facts import SPLITS
+from bot.features.agents.previews.asking import PreviewFailed
 from bot.features.agents.split.choice.fetching import fetch_choice_facts
 from bot.features.agents.split.choice.rule import ChoiceRefused, read_selectors
 from bot.features.agents.split.choice.selectors import asks_for_users
 from bot.features.agents.split.plan_header import lists_work
 from bot.features.agents.split.planner_choice import has_planner
+from bot.features.agents.split_drafts.facts import SPLITS
 from bot.features.plans.drafts.table import list_open_drafts
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.draft import DraftPurpose
-from bot.record.looks import CopySource
+from bot.record.previews import CopySource
 from bot.state.feature_tables.standing_back import require_not_standing_back
 from bot.state.model import State
 from bot.state.views import get_issue_ref
@@ -86,9 +86,9 @@ async def prepare_typed_plan(
     repositories = typed.repositories or (("all",) if source else ())
     placed = replace(typed, text=text, repositories=repositories)
     placement = await _place(calls, placed, visible, source, is_operator=is_operator)
-    look = None
+    preview = None
     if looks and (source or typed.looks_first):
-        placement, look = await survey_placement(calls, typed, placement, source)
+        placement, preview = await survey_placement(calls, typed, placement, source)
     state = calls.replica.state
     home = placement.repos[0]
     is_batch = not typed.is_plan and bool(placement.repos[1:] or typed.script or source)
@@ -129,7 +129,7 @@ async def prepare_typed_plan(
         draft=drafts[-1] if drafts else None,
         is_filed=split is not None and not split.undone,
         still_open=tuple(str(get_issue_ref(state, item)) for item in unfinished if item.repo in visible),
-        look=look,
+        look=preview,
     )
 
 
@@ -147,7 +147,7 @@ async def _place(
         facts = await fetch_choice_facts(selectors, scope, calls.ports.github.send, replica.freshness, calls)
     except ChoiceRefused as refusal:
         raise convert_choice_refusal(refusal) from refusal
-    except LookFailed as failure:
+    except PreviewFailed as failure:
         raise FileRefused("", FileRefusalReason.NOT_SEARCHED, str(failure)) from failure
     return place_typed_plan(
         typed, build_typed_scope(typed, visible, replica.state, is_operator=is_operator), facts, source
@@ -168,7 +168,7 @@ def _identify_plan(
     current = [
         item
         for item in item_by_key.values()
-        if is_open(item, state) and item.repo in visible and not (is_batch and _is_past_round(item, state))
+        if is_open(item, state) and item.repo in visible and not (is_batch and _is_past_occurrence(item, state))
     ]
     for repetition in count():
         file = replace(file, repetition=repetition)
@@ -181,7 +181,7 @@ def _identify_plan(
     return file, item
 
 
-def _is_past_round(plan: IssueId, state: State) -> bool:
+def _is_past_occurrence(plan: IssueId, state: State) -> bool:
     split = SPLITS.of(state).get(plan)
     if split is None or split.undone or any(list_open_drafts(plan, state, DraftPurpose.SPLIT)):
         return False

@@ -18,9 +18,9 @@ from bot.features.agents.plan_files.refusal import FileRefusalReason, FileRefuse
 from bot.features.agents.plan_files.rules import PlanFileRead
 from bot.features.agents.plan_files.service.reader import read_plan_file
 from bot.features.agents.plan_files.stored_text import PlanTextSent
-from bot.features.agents.proposals.passages.file_text import encode_file_text
-from bot.features.agents.proposals.passages.tables import StoredFile
 from bot.features.agents.split.planner_choice import has_planner
+from bot.features.agents.split_drafts.passages.file_text import encode_file_text
+from bot.features.agents.split_drafts.passages.tables import StoredFile
 from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS
 from bot.github.writes.new_issue import IssueFiled
 from bot.record.inbound import Actor, DashboardCommandSubmitted

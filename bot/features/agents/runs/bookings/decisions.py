@@ -43,7 +43,7 @@ MAX_READING_TIME = Duration(30 * 60_000)
 MAX_REVIEWS_PER_ATTEMPT = 10
 """An attempt needs two, and more only if its runner restarts or its branch moves."""
 COST_DIVISOR = 2
-"""A review gets the remaining money divided by this. It may report no cost, and the author may have to mend."""
+"""A review gets the remaining money divided by this. It may report no cost, and the author may have to fix."""
 
 
 class ReviewRefusal(Enum):

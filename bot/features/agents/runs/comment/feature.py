@@ -26,7 +26,7 @@ from bot.record.clients import BASE_FAULTS, AgentAttemptEnding
 from bot.record.inbound import Inbound
 from bot.state.events import get_item_state
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt, InterventionReason
-from bot.state.feature_tables.comment_receipts import is_overtaken_by_remark
+from bot.state.feature_tables.comment_receipts import is_overtaken_by_feedback
 from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.feature_tables.reverts import find_revert_task
 from bot.state.maintained_aspects import MaintainedAspect
@@ -90,7 +90,7 @@ def render_run_comment(item: IssueId, audience: Audience) -> str | None:
 
 def name_attempt_ending(item: IssueId, attempt: AgentAttempt, state: State) -> str:
     """Return the name under which the macro ``result`` has the words for how ``attempt`` ended."""
-    return "overtaken" if is_overtaken_by_remark(item, attempt, state) else attempt.ending or ""
+    return "overtaken" if is_overtaken_by_feedback(item, attempt, state) else attempt.ending or ""
 
 
 def _render_attempt_row(item: IssueId, attempt: AgentAttempt, audience: Audience, *, is_script: bool) -> Markdown:

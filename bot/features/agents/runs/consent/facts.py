@@ -19,7 +19,7 @@ from bot.state.feature_tables.consent import (
 from bot.state.feature_tables.repairs import is_agent_pull
 from bot.state.fold.facts import fold
 from bot.state.model import State
-from bot.work.requests import find_order_of_round
+from bot.work.requests import find_recurring_change_of_occurrence
 from bot.work.runnable import list_issues_to_run
 from bot.work.status import WorkModel
 
@@ -89,7 +89,7 @@ def _fold_consent(fact: ConsentGiven, branch: State, index: Index, now: Instant)
         if wait and wait.names(fact.by) and (wait.kind.is_about_commits or not fact.is_for_tests):
             # If this consent does not cover the request, the thread is told again.
             REQUEST_WAITS.drop(branch, item, index)
-    if not fact.is_for_tests and (repeated := find_order_of_round(fact.item, branch)):
+    if not fact.is_for_tests and (repeated := find_recurring_change_of_occurrence(fact.item, branch)):
         # The later repetitions of a copy must not ask again about the same change of its source.
         plan, order = repeated
         if master := branch.items.get(order.last_round):

@@ -26,7 +26,7 @@ from bot.record.inbound import Inbound
 from bot.record.kind import kind
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.drops import DROPS, IssueDrop
-from bot.state.feature_tables.joint_runs import has_state
+from bot.state.feature_tables.shared_runs import has_state
 from bot.state.model import State
 from bot.work.endings import is_dropped
 

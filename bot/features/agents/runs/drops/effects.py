@@ -6,7 +6,7 @@ from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, ItemKind, ItemState, RepoId
 from bot.features.agents.runs.drops.facts import DropEffects, DropRefusal
 from bot.features.agents.runs.drops.plan_effects import fetch_plan_effects, is_whole_plan
-from bot.features.agents.runs.joint_rules import find_open_pull
+from bot.features.agents.runs.shared_run_rules import find_open_pull
 from bot.features.pulls.merging.observed.dropped_work import (
     fetch_issues_with_work,
     has_no_other_work,
@@ -18,10 +18,10 @@ from bot.github.pulls import Send
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import find_closing_items
 from bot.state.feature_tables.drops import DROPS, list_pending_drops
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS, find_joined_pull, list_pull_members
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
 from bot.state.feature_tables.removed_work import REMOVED_WORK, is_work_removed
 from bot.state.feature_tables.reverts import is_restored
+from bot.state.feature_tables.shared_runs import SHARED_RUN_MEMBERS, SHARED_RUNS, find_joined_pull, list_pull_members
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
 from bot.work.graph import find_reachable
@@ -57,7 +57,7 @@ async def _locate_work(issue: IssueId, state: State, send: Send) -> DropEffects:
     """Find the pull requests that have the work of ``issue``, and how it can be taken out of each."""
     effects = DropEffects(issue)
     merged_pull = None
-    joint_pulls = _list_joint_pulls(issue, state)
+    shared_pulls = _list_shared_pulls(issue, state)
     run = AGENT_RUNS.of(state).get(issue)
     own_pulls = {*find_closing_items(issue, state), *filter(None, [run.pull if run else None])}
     work = build_work_for_readers(state, issue.repo)
@@ -65,14 +65,14 @@ async def _locate_work(issue: IssueId, state: State, send: Send) -> DropEffects:
     own_pulls.update(pull for pull in implementing if issue in list_stated_issues(pull, state))
     if removed := REMOVED_WORK.of(state).get(issue):
         own_pulls.add(removed.pull)
-    for pull in sorted(own_pulls | joint_pulls):
+    for pull in sorted(own_pulls | shared_pulls):
         shown = await fetch_pull(pull, state, send)
         if shown is None:
             continue
         if shown.state != "open":
             if shown.merged_at and pull in own_pulls and not is_work_removed(issue, pull, state):
                 merged_pull = pull
-        elif pull in joint_pulls:
+        elif pull in shared_pulls:
             if await _needs_revert_job(issue, pull, shown.head_commit, state, send):
                 effects = replace(effects, pull=pull)
         elif has_no_other_work(pull, issue, work):
@@ -85,7 +85,7 @@ async def _locate_work(issue: IssueId, state: State, send: Send) -> DropEffects:
 
 
 async def _needs_revert_job(issue: IssueId, pull: IssueId, head: str, state: State, send: Send) -> bool:
-    """Return whether the joint ``pull`` has the work of ``issue`` or its section, or may be about to get them."""
+    """Return whether the shared ``pull`` has the work of ``issue`` or its section, or may be about to get them."""
     drop = DROPS.of(state).get(issue)
     if drop is None and (issue in PENDING_PUSHES.of(state) or is_work_removed(issue, pull, state)):
         return True
@@ -94,9 +94,9 @@ async def _needs_revert_job(issue: IssueId, pull: IssueId, head: str, state: Sta
     return issue in await fetch_issues_with_work(pull, head, state, send)
 
 
-def _list_joint_pulls(issue: IssueId, state: State) -> set[IssueId]:
-    """List the joint pull requests to which an attempt at ``issue`` may have pushed, even without a report."""
-    plans = [plan for plan, run in JOINT_RUNS.of(state).items() if issue in run.members]
+def _list_shared_pulls(issue: IssueId, state: State) -> set[IssueId]:
+    """List the shared pull requests to which an attempt at ``issue`` may have pushed, even without a report."""
+    plans = [plan for plan, run in SHARED_RUNS.of(state).items() if issue in run.members]
     pulls = {find_open_pull(plan, issue.repo, state) for plan in plans}
     if drop := DROPS.of(state).get(issue):
         pulls.add(drop.pull)
@@ -120,7 +120,7 @@ def _add_dependents(effects: DropEffects, work: WorkModel) -> DropEffects:
     built_on_it = {
         item
         for item in find_reachable(issue, list_dependents)
-        if item != issue and work.is_open(item) and item in JOINT_RUN_MEMBERS.of(state)
+        if item != issue and work.is_open(item) and item in SHARED_RUN_MEMBERS.of(state)
     }
     waiting = (
         item

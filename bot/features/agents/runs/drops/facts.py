@@ -10,9 +10,9 @@ from bot.record.kind import Fact, kind
 from bot.record.log_text import LogFormatter
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.drops import DROPPED_BASES, DROPS, DropStage, IssueDrop, is_reverted
-from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.pull_tests import CommitResult
 from bot.state.feature_tables.reverts import RESTORED_ISSUES
+from bot.state.feature_tables.shared_runs import has_state
 from bot.state.model import State
 
 
@@ -57,10 +57,10 @@ class DropEffects(FeatureDetail):
     item: IssueId
     refusal: DropRefusal | None = None
     pull: IssueId | None = None
-    """The joint pull request that has the work, or the pull request that the refusal is about."""
+    """The shared pull request that has the work, or the pull request that the refusal is about."""
     pulls_to_close: tuple[IssueId, ...] = ()
     built_on_it: tuple[IssueId, ...] = ()
-    """The issues whose work in a joint run builds on it."""
+    """The issues whose work in a shared run builds on it."""
     waiting_for_it: tuple[IssueId, ...] = ()
     """The other items that depend on it, and that stay blocked."""
     plan: PlanEffects | None = None

@@ -6,9 +6,9 @@ from bot.findings.foreign_commits import has_foreign_commits
 from bot.state.feature_tables.batches import find_accepted_no_change, find_pull_of_script
 from bot.state.feature_tables.branch_inspections import is_head_unread
 from bot.state.feature_tables.holds import find_open_question
-from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.repair_causes import list_repair_causes
 from bot.state.feature_tables.repairs import is_agent_pull
+from bot.state.feature_tables.shared_runs import has_state
 from bot.state.model import State
 from bot.work.status import build_work_for_readers
 

@@ -5,17 +5,17 @@ from collections.abc import Awaitable, Callable, Collection, Iterator, Sequence
 from bot.basics.errors import Outage
 from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, ItemKind, ItemState, RepoId
-from bot.features.agents.proposals.facts import SPLITS
 from bot.features.agents.runs.drops.facts import DropEffects, DroppedPart, DropRefusal, PlanEffects
+from bot.features.agents.split_drafts.facts import SPLITS
 from bot.features.pulls.merging.observed.dropped_work import list_stated_issues
 from bot.features.pulls.merging.remote.remote_repository import fetch_pull
 from bot.features.pulls.merging.request.dependencies import list_issues_of_pull
 from bot.github.pulls import Send
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import TERMINAL_HOLDER, find_closing_items
-from bot.state.feature_tables.joint_runs import find_joined_pull, has_state
 from bot.state.feature_tables.landings import LANDINGS
 from bot.state.feature_tables.repairs import get_repair_state, is_agent_pull, is_persons_pull
+from bot.state.feature_tables.shared_runs import find_joined_pull, has_state
 from bot.state.model import State
 from bot.work.graph import find_reachable
 from bot.work.plan import is_pull_request

@@ -5,7 +5,6 @@ from collections.abc import Iterable, Iterator
 from bot.basics.record import replace
 from bot.basics.vocabulary import Instant, IssueId, ItemState, Permission, Relation
 from bot.features.agents.claims.of_repairs.facts import RepairNoted
-from bot.features.agents.proposals.facts import SPLITS, SplitUndone, hide_local_login
 from bot.features.agents.runs.drops.facts import (
     BasisDropped,
     DropCalled,
@@ -15,11 +14,12 @@ from bot.features.agents.runs.drops.facts import (
     PlanEffects,
     RevertCalled,
 )
-from bot.features.agents.runs.joint_facts import MemberChanged, MemberLeft
-from bot.features.agents.runs.joint_rules import build_retest_request, list_joint_run_items
 from bot.features.agents.runs.pin_facts import CommitTested
 from bot.features.agents.runs.removals.facts import WorkRemoved
 from bot.features.agents.runs.removals.rules import decide_work_removal
+from bot.features.agents.runs.shared_run_facts import MemberChanged, MemberLeft
+from bot.features.agents.runs.shared_run_rules import build_retest_request, list_shared_run_items
+from bot.features.agents.split_drafts.facts import SPLITS, SplitUndone, hide_local_login
 from bot.features.plans.drafts.facts import DraftEnded, DraftEndReason
 from bot.features.plans.drafts.table import list_open_drafts
 from bot.features.pulls.merging.observed.dropped_work import build_drop_note
@@ -37,17 +37,17 @@ from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.batches import find_pull_of_script
 from bot.state.feature_tables.drops import DROPS, DropStage, IssueDrop, is_drop_pending
-from bot.state.feature_tables.joint_runs import (
-    JOINT_RUN_MEMBERS,
-    JOINT_RUNS,
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage
+from bot.state.feature_tables.removed_work import REMOVED_WORK
+from bot.state.feature_tables.repairs import RepairReason, get_repair_state
+from bot.state.feature_tables.shared_runs import (
+    SHARED_RUN_MEMBERS,
+    SHARED_RUNS,
     find_joined_pull,
     has_state,
     list_needed_pulls,
     list_pull_members,
 )
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage
-from bot.state.feature_tables.removed_work import REMOVED_WORK
-from bot.state.feature_tables.repairs import RepairReason, get_repair_state
 from bot.state.keys import make_item_key
 from bot.state.model import State
 
@@ -100,7 +100,7 @@ def begin_drop(effects: DropEffects, person: Actor, state: State, now: Instant) 
 def _begin_plan_drop(
     effects: DropEffects, whole: PlanEffects, person: Actor, state: State, now: Instant
 ) -> Iterator[Fact]:
-    """Yield the facts that end a plan with its issues, its merges, its proposals and the filing of its issues."""
+    """Yield the facts that end a plan with its issues, its merges, its drafts and the filing of its issues."""
     plan = effects.item
     parts = (*whole.parts, DroppedPart(plan, effects.pulls_to_close))
     for part in parts:
@@ -174,7 +174,7 @@ def _withdraw_retest_request(pull: IssueId, state: State) -> Fact:
 
 
 def _list_pulls_built_on(basis: IssueId, state: State) -> list[IssueId]:
-    members = JOINT_RUN_MEMBERS.of(state).values()
+    members = SHARED_RUN_MEMBERS.of(state).values()
     pulls = {member.pull for member in members if member.pull and basis in member.needs}
     return sorted(pull for pull in pulls if has_state(pull, ItemState.OPEN, state))
 
@@ -182,9 +182,9 @@ def _list_pulls_built_on(basis: IssueId, state: State) -> list[IssueId]:
 def _bypass_empty_pull(last_issue: IssueId, pull: IssueId, drop: IssueDrop, state: State) -> Iterator[Fact]:
     """Yield the facts with which the work that was built on ``pull`` builds on what that needed."""
     removed = REMOVED_WORK.of(state).get(last_issue)
-    last_member = removed.member if removed else JOINT_RUN_MEMBERS.of(state).get(last_issue)
+    last_member = removed.member if removed else SHARED_RUN_MEMBERS.of(state).get(last_issue)
     inherited = last_member.needs if last_member else ()
-    for issue, member in sorted(JOINT_RUN_MEMBERS.of(state).items()):
+    for issue, member in sorted(SHARED_RUN_MEMBERS.of(state).items()):
         if pull in member.needs:
             needs = tuple(sorted({*member.needs, *inherited} - {pull}))
             yield MemberChanged(issue, replace(member, needs=needs))
@@ -212,9 +212,9 @@ def list_drop_read_keys(issue: IssueId, state: State) -> Iterable[str]:
     items = {issue}
     if (drop := DROPS.of(state).get(issue)) and drop.pull:
         items.add(drop.pull)
-    for plan, run in JOINT_RUNS.of(state).items():
+    for plan, run in SHARED_RUNS.of(state).items():
         if issue in run.members:
-            items |= list_joint_run_items(plan, state)
+            items |= list_shared_run_items(plan, state)
     return map(make_item_key, sorted(items))
 
 

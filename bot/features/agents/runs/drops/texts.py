@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator
 from functools import partial
 
 from bot.basics.vocabulary import IssueId, ItemState, Language
-from bot.features.agents.orders.texts import format_end_command, list_visible_orders
+from bot.features.agents.recurring_changes.texts import format_end_command, list_visible_recurring_changes
 from bot.features.agents.runs.drops.facts import DropEffects, PlanEffects
 from bot.orchestrator.say.audience import Audience
 from bot.record.kind import kind
@@ -81,7 +81,7 @@ def _describe_plan_effects(
         yield say.leaves_pulls(names=names)
     if names := _name_items(effects.waiting_for_it, audience):
         yield say.waiting_for_it(issue=plan, names=names, unlinks=())
-    for first_round, order in list_visible_orders(audience):
+    for first_round, order in list_visible_recurring_changes(audience):
         if effects.item in (first_round, order.last_round) and not order.has_ended:
             yield say.order_goes_on(period=order.period.value, command=format_end_command(first_round, audience))
 

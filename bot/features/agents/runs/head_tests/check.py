@@ -8,8 +8,8 @@ from bot.features.agents.runs.head_tests.result import HeadOutcome, HeadResult, 
 from bot.features.pulls.checks.check_run_builder import skip_unneeded_write
 from bot.features.pulls.checks.facts import TESTS_CHECK
 from bot.features.pulls.merging.request.repair_advice import may_ask_agent
-from bot.findings.markdown import render_remarks
-from bot.findings.remark import Remark
+from bot.findings.detail import FindingDetail
+from bot.findings.markdown import render_details
 from bot.github.writes.check_run import TESTS_CHECK_NAME, CheckRun, Conclusion, settle_check_run, write_check_run
 from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
 from bot.orchestrator.inputs.changes import DecisionChanges
@@ -104,7 +104,7 @@ def render_tests_check(pull: IssueId, commit: str, result: HeadResult, audience:
     if named and result.count > len(named):
         named.append("…")
     title = f"{words} {', '.join(named)}".strip()
-    remark = Remark(words, result.names, name_count=result.count if result.names else 0)
+    feedback = FindingDetail(words, result.names, name_count=result.count if result.names else 0)
     name = get_issue_ref(audience.state, pull)
     step = say.next_step(
         outcome=result.outcome.value,
@@ -118,7 +118,7 @@ def render_tests_check(pull: IssueId, commit: str, result: HeadResult, audience:
         commit=commit,
         conclusion=_CONCLUSIONS.get(result.outcome, Conclusion.FAILURE),
         title=title,
-        summary=f"{render_remarks([remark], audience.language, MAX_SUMMARY_CHARS)}\n\n{step}".strip(),
+        summary=f"{render_details([feedback], audience.language, MAX_SUMMARY_CHARS)}\n\n{step}".strip(),
         is_running=is_pending,
         details=Details(TestsCheckShown(is_pending)),
     )

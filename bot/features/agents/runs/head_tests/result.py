@@ -125,7 +125,7 @@ def _has_reported_conflict(pull: IssueId, head: str, test: MergeTest | None, sta
         return False
     request, requested = merge
     # A stop with a note is about a test, or about another pull request.
-    is_conflict = requested.stage is MergeStage.CONFLICT and requested.note is None and not requested.is_mended
+    is_conflict = requested.stage is MergeStage.CONFLICT and requested.note is None and not requested.is_fixed
     is_newer = test is None or test.entry < request.entry or requested.recheck is not None
     return (
         is_conflict

@@ -8,7 +8,7 @@ from bot.features.pulls.merging.testing.testers import choose_merge_test, descri
 from bot.findings.foreign_commits import is_head_test_due
 from bot.orchestrator.jobs.job import Job, Readiness, TestedCommands
 from bot.state.feature_tables.merge_tests import HEAD_TEST_REQUESTS, HeadTestRequest
-from bot.state.feature_tables.pin_rehearsals import list_tried_heads
+from bot.state.feature_tables.pin_test_installs import list_tried_heads
 from bot.state.model import State
 from bot.work.pulls import list_issues_worked_on
 

@@ -1,1 +1,1 @@
-"""Has a reviewer hold all pull requests of a complete joint run against its plan."""
+"""Has a reviewer hold all pull requests of a complete shared run against its plan."""

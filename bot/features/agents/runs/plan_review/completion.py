@@ -1,4 +1,4 @@
-"""Says whether a joint run is complete, and whether its review still stands. Pure."""
+"""Says whether a shared run is complete, and whether its review still stands. Pure."""
 
 from bot.basics.vocabulary import IssueId, ItemKind, ItemState
 from bot.features.agents.runs.bookings.limits import has_running_attempt
@@ -10,11 +10,11 @@ from bot.record.clients import AgentAttemptEnding
 from bot.record.text import TextLookup
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
-from bot.state.feature_tables.joint_runs import find_joined_pull, has_state, list_pull_members, list_run_members
 from bot.state.feature_tables.plan_reviews import PlanReview, PlanReviewStage
 from bot.state.feature_tables.removed_work import list_removed_issues
 from bot.state.feature_tables.repair_causes import is_repair_given_up, list_repair_causes
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, lacks_required_label
+from bot.state.feature_tables.shared_runs import find_joined_pull, has_state, list_pull_members, list_run_members
 from bot.state.model import State
 from bot.work.manual_steps import is_manual_step
 from bot.work.plan import find_contained_work

@@ -88,7 +88,7 @@ def decide_start(call: PlanReviewCalled, state: State, now: Instant) -> tuple[Fa
         review = replace(review, name="")
         # Outdated findings say more than the reason why there are no new ones.
         return () if begun_count or review == earlier else (PlanReviewChanged(call.item, review),)
-    if earlier and begun_count and earlier.findings:  # Only a later result shows that they are mended.
+    if earlier and begun_count and earlier.findings:  # Only a later result shows that they are fixed.
         review = replace(review, findings=earlier.findings, earlier_repos=earlier.earlier_repos or earlier.repos)
     return (
         *record_reviewer_limits(call.author, review.profile, call.declared, state),

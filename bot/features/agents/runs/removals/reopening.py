@@ -21,9 +21,9 @@ from bot.record.kind import kind
 from bot.record.message import Message
 from bot.state.feature_tables.branch_inspections import get_branch_inspection
 from bot.state.feature_tables.claims import CLOSED_BY_MERGE_WINDOW, find_merged_closing_pull
-from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.landings import is_merged_on_request
 from bot.state.feature_tables.removed_work import REMOVED_WORK
+from bot.state.feature_tables.shared_runs import has_state
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.model import State
 from bot.text.templates import MessageTemplates

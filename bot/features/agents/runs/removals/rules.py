@@ -6,9 +6,9 @@ from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, ItemState
 from bot.features.agents.claims.facts import ClaimEnded, End
 from bot.features.agents.claims.of_repairs.facts import RepairNoted
-from bot.features.agents.runs import joint_rules
-from bot.features.agents.runs.joint_facts import MemberChanged, MemberLeft, WorkRestored
+from bot.features.agents.runs import shared_run_rules
 from bot.features.agents.runs.removals.facts import BranchRead, BranchWorkSeen, ReopeningDue, WorkRemoved
+from bot.features.agents.runs.shared_run_facts import MemberChanged, MemberLeft, WorkRestored
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
@@ -18,9 +18,9 @@ from bot.record.kind import Fact
 from bot.state.feature_tables.attempts import is_claimed_by_runner
 from bot.state.feature_tables.branch_inspections import list_delivered_work
 from bot.state.feature_tables.claims import find_closing_items
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, has_state, list_pull_members
 from bot.state.feature_tables.removed_work import REMOVED_WORK, RemovedWork, is_work_removed
 from bot.state.feature_tables.repairs import get_repair_state
+from bot.state.feature_tables.shared_runs import SHARED_RUN_MEMBERS, has_state, list_pull_members
 from bot.state.keys import make_item_key
 from bot.state.model import State
 
@@ -53,12 +53,12 @@ def _decide_return(issue: IssueId, pull: IssueId, situation: Situation) -> Itera
     """Yield the facts that put ``issue`` back into ``pull``. If it has begun anew, it joins through that attempt."""
     yield WorkRestored(issue, pull)
     member = REMOVED_WORK.of(situation.known)[issue].member
-    if member and issue not in JOINT_RUN_MEMBERS.of(situation.known):
+    if member and issue not in SHARED_RUN_MEMBERS.of(situation.known):
         rejoined = MemberChanged(issue, member)
         yield rejoined
         state = situation.with_facts_applied((rejoined,)).known
         cause = str(situation.cause)
-        yield from joint_rules.request_tests_of_dependents(issue, pull, cause, state, situation.now)
+        yield from shared_run_rules.request_tests_of_dependents(issue, pull, cause, state, situation.now)
 
 
 def decide_work_removal(
@@ -85,17 +85,17 @@ def decide_work_removal(
         state = situation.with_facts_applied((withdrawn,)).known
     if member:
         cause = str(situation.cause)
-        yield from joint_rules.request_tests_of_dependents(issue, pull, cause, state, situation.now)
+        yield from shared_run_rules.request_tests_of_dependents(issue, pull, cause, state, situation.now)
         if members and has_state(pull, ItemState.OPEN, state):
-            yield joint_rules.build_retest_request(pull, cause, state, situation.now)
+            yield shared_run_rules.build_retest_request(pull, cause, state, situation.now)
     yield MemberLeft(issue)
 
 
 def list_items_for_removal(issue: IssueId, pull: IssueId, state: State) -> set[IssueId]:
     """Return the items that a decision must read to take ``issue`` out of ``pull``, or to bring it back."""
     removed = REMOVED_WORK.of(state).get(issue)
-    member = JOINT_RUN_MEMBERS.of(state).get(issue) or (removed.member if removed else None)
-    return {issue, pull, *(joint_rules.list_joint_run_items(member.plan, state) if member else ())}
+    member = SHARED_RUN_MEMBERS.of(state).get(issue) or (removed.member if removed else None)
+    return {issue, pull, *(shared_run_rules.list_shared_run_items(member.plan, state) if member else ())}
 
 
 def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:

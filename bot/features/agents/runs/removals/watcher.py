@@ -19,10 +19,10 @@ from bot.state.feature_tables.branch_inspections import (
     get_branch_inspection,
     map_delivered_work,
 )
-from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.state.feature_tables.pushed_commits import PUSHED_COMMITS
 from bot.state.feature_tables.removed_work import REMOVED_WORK
+from bot.state.feature_tables.shared_runs import has_state
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
 

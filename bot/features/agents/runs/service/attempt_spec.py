@@ -7,9 +7,9 @@ from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.runs.fallbacks import has_fallback
-from bot.features.agents.runs.service.joint_selection import describe_joint_run
 from bot.features.agents.runs.service.pushed_commits import list_commits_to_judge
 from bot.features.agents.runs.service.questions import get_item_language
+from bot.features.agents.runs.service.shared_run_selection import describe_shared_run
 from bot.features.agents.runs.service.units import compute_remaining
 from bot.findings.foreign_commits import list_runner_commits
 from bot.findings.of_commits import list_commits_to_restore
@@ -20,20 +20,20 @@ from bot.state.feature_tables.attempts import AGENT_RUNS, Run
 from bot.state.feature_tables.bookings import MICROS_PER_DOLLAR, AttemptBooking
 from bot.state.feature_tables.drops import DropStage, list_dropped_bases, list_pending_drops
 from bot.state.feature_tables.holds import QUESTIONS
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
 from bot.state.feature_tables.kept_workflows import find_approved_workflows
 from bot.state.feature_tables.merge_tests import list_finished_tests
 from bot.state.feature_tables.pending_pushes import PENDING_PUSHES
-from bot.state.feature_tables.pin_rehearsals import has_failed_with_pins
+from bot.state.feature_tables.pin_test_installs import has_failed_with_pins
 from bot.state.feature_tables.removed_work import REMOVED_WORK
 from bot.state.feature_tables.repair_causes import is_repair_for_whole_pull
 from bot.state.feature_tables.reverts import find_revert_task
 from bot.state.feature_tables.run_requests import find_copy_task
+from bot.state.feature_tables.shared_runs import SHARED_RUN_MEMBERS, find_joined_pull
 from bot.state.model import State
 from bot.state.visibility import may_readers_know, may_show_code
 from bot.text.consent import agrees_to_overwrite
-from bot.work.joint import list_unmerged_prerequisites
-from bot.work.requests import find_order_of_round
+from bot.work.requests import find_recurring_change_of_occurrence
+from bot.work.shared_runs import list_unmerged_prerequisites
 
 MAX_DEPENDENCIES_PER_ATTEMPT = 20
 
@@ -52,7 +52,7 @@ async def build_attempt_spec(
     unmerged_basis = [
         issue
         for issue in list_unmerged_prerequisites(item, work)
-        if issue.repo != item.repo and issue in JOINT_RUN_MEMBERS.of(state)
+        if issue.repo != item.repo and issue in SHARED_RUN_MEMBERS.of(state)
     ]
     met_dependencies = [
         dependency.item
@@ -87,7 +87,7 @@ def add_attempt_to_spec(
     attempt = run.attempts[-1]
     budget = build_budget(attempt.profile, state, booking.seen, booking.declared)
     run_after_failure = replace(run, used=run.used + booking.usage)
-    member = JOINT_RUN_MEMBERS.of(state).get(booking.item)
+    member = SHARED_RUN_MEMBERS.of(state).get(booking.item)
     judged = list_commits_to_judge(spec, booking.item, caller)
     approved = find_approved_workflows(booking.item, state)
     pull = IssueId(booking.item.repo, spec.pull_request) if spec.pull_request else None
@@ -95,7 +95,7 @@ def add_attempt_to_spec(
         spec,
         judged_commits=judged,
         weakening_commits=tuple(list_commits_to_restore(judged)),
-        joint=describe_joint_run(caller, booking.item, member.plan) if member else None,
+        joint=describe_shared_run(caller, booking.item, member.plan) if member else None,
         dropped=_name_dropped_bases(caller, booking.item),
         issue_to_revert=_find_issue_to_revert(booking.item, state) if booking.is_repair else None,
         repairs_whole_pull=booking.is_repair and is_repair_for_whole_pull(booking.item, state),
@@ -135,7 +135,7 @@ def _describe_copy(caller: Caller, state: State, issue: IssueId) -> types.CopySp
     task = find_copy_task(issue, state)
     if task is None or task.source.repo not in caller.sees or not may_show_code(state, task.source.repo, issue.repo):
         return None
-    repeated = find_order_of_round(issue, state)
+    repeated = find_recurring_change_of_occurrence(issue, state)
     # Only a repetition keeps to the path. One whose order has ended has no approval to go by.
     approved_at = repeated[1].given_at if repeated else (0 if task.source.keeps_to_path else None)
     name = str(state.repositories[task.source.repo].snapshot.name)
@@ -173,7 +173,7 @@ def _describe_earlier_push(caller: Caller, booking: AttemptBooking) -> types.Ear
 
 
 def _name_dropped_bases(caller: Caller, issue: IssueId) -> tuple[str, ...]:
-    """Name what ``issue`` and its joint pull request go on without, as far as their readers may know of it."""
+    """Name what ``issue`` and its shared pull request go on without, as far as their readers may know of it."""
     state = caller.state
     items = filter(None, (issue, find_joined_pull(issue, state)))
     bases = {basis for item in items for basis in list_dropped_bases(item, state)}
@@ -182,7 +182,7 @@ def _name_dropped_bases(caller: Caller, issue: IssueId) -> tuple[str, ...]:
 
 
 def _find_issue_to_revert(issue: IssueId, state: State) -> int | None:
-    """Return the number of a dropped issue whose revert conflicts in the joint pull request of ``issue``."""
+    """Return the number of a dropped issue whose revert conflicts in the shared pull request of ``issue``."""
     pull = find_joined_pull(issue, state)
     drops = list_pending_drops(pull, state) if pull else {}
     return next((dropped.number for dropped, drop in drops.items() if drop.stage is DropStage.CONFLICT), None)

@@ -12,7 +12,7 @@ from bot.state.feature_tables.merge_tests import UncheckedCommand
 from bot.state.feature_tables.merges import LibraryPin
 from bot.state.feature_tables.pull_tests import (
     CommitResult,
-    UsedStandIn,
+    UsedUnmergedLibrary,
 )
 
 
@@ -29,7 +29,7 @@ def build_commit_result(
         base=passed.base,
         profile=caller.holder.agent,
         siblings=tuple({RepoId(sibling.id): sibling.commit for sibling in siblings}.items()),
-        stand_ins=tuple(filter(None, map(_build_stand_in, siblings))),
+        stand_ins=tuple(filter(None, map(_build_unmerged_library, siblings))),
         only_in_workspace=passed.only_in_workspace,
         has_old_failures=passed.has_old_failures,
         unchecked_commands=unchecked,
@@ -48,10 +48,10 @@ def build_unchecked_commands(
     return tuple(UncheckedCommand(hash_text(text.content), text.id) for text in texts), texts
 
 
-def _build_stand_in(sibling: types.SiblingCommit) -> UsedStandIn | None:
+def _build_unmerged_library(sibling: types.SiblingCommit) -> UsedUnmergedLibrary | None:
     package = sibling.stands_in_for
     if package is None:
         return None
     repo = RepoId(sibling.id)
     pin = LibraryPin(repo, package.toolchain, package.package, package.kind, is_indirect=package.is_indirect)
-    return UsedStandIn(pin, tuple(IssueId(repo, number) for number in sibling.pull_requests))
+    return UsedUnmergedLibrary(pin, tuple(IssueId(repo, number) for number in sibling.pull_requests))

@@ -14,7 +14,7 @@ from bot.features.agents.tools.repairs import find_repairable_pull
 from bot.github import changes, listing, reader
 from bot.github.objects import NOBODY, GitHubAccount, parse_shape, to_actor, to_instant
 from bot.orchestrator.say.audience import Audience
-from bot.record.observed import STAND_IN_USER_ID
+from bot.record.observed import PLACEHOLDER_USER_ID
 from bot.record.snapshots import Actor, hash_branch_name
 from bot.runner_api import consent as types
 from bot.state.feature_tables.approvals import find_current_approval
@@ -81,7 +81,7 @@ async def read_unseen_changes(calls: Calls, caller: Caller, people: NamedPeople,
     approval = find_current_approval(issue, state)
     if issue not in state.items or (approval and people.names(approval.by)):
         return
-    own_accounts = (STAND_IN_USER_ID, state.app and state.app.user)
+    own_accounts = (PLACEHOLDER_USER_ID, state.app and state.app.user)
     requests = [request for request in await _fetch_changes(caller, issue) if request.by.id not in own_accounts]
     await _record_requests(calls, issue, [request for request in requests if not people.names(request.by)])
 

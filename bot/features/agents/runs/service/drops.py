@@ -17,8 +17,8 @@ from bot.runner_api import drops as types
 from bot.state.feature_tables.batches import PLANS_BEING_FILED
 from bot.state.feature_tables.drops import DROPS, DropStage, IssueDrop, is_drop_pending, list_pending_drops
 from bot.state.feature_tables.job_waits import find_untaken_job
-from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.repair_causes import list_repair_causes
+from bot.state.feature_tables.shared_runs import has_state
 from bot.state.model import State
 from bot.state.views import get_issue_ref
 

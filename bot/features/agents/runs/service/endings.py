@@ -29,7 +29,7 @@ from bot.runner_api.runs import describe_hold
 from bot.state.feature_tables.accounts import find_booking
 from bot.state.feature_tables.attempts import AGENT_RUNS, SetUpFault, find_attempt, find_intervention_reason
 from bot.state.feature_tables.bookings import MICROS_PER_DOLLAR, AttemptBooking
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
+from bot.state.feature_tables.shared_runs import SHARED_RUN_MEMBERS
 
 
 class AttemptEnder:
@@ -159,7 +159,7 @@ class AttemptEnder:
             self._calls, caller, booking, delivered, pull=call.pull, broke_off=call.broke_off
         )
         # The name of any other branch has words of the title, which must stay erasable.
-        branch = delivered.branch if call.item in JOINT_RUN_MEMBERS.of(caller.state) else ""
+        branch = delivered.branch if call.item in SHARED_RUN_MEMBERS.of(caller.state) else ""
         return replace(call, pushed=pushed, branch=branch), texts
 
     async def _record_late_cost(self, caller: Caller, params: types.End) -> None:

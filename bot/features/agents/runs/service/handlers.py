@@ -34,8 +34,8 @@ from bot.features.agents.runs.service.starting import AttemptStarter
 from bot.features.agents.runs.service.transcript_chunks import receive_chunk
 from bot.features.agents.runs.service.units import convert_limits_to_settings
 from bot.features.agents.runs.turns.live_facts import LiveFacts
+from bot.features.agents.runs.turns.pin_test_installs import ComingTestInstalls
 from bot.features.agents.runs.turns.progress import ProgressCache
-from bot.features.agents.runs.turns.rehearsals import ComingRehearsals
 from bot.features.agents.runs.workflows.arguments import ApproveWorkflowDiffs, ListWorkflowDiffs, WaitingDiff
 from bot.features.agents.tools.service import ClaimTools
 from bot.messaging.group import ReplicaGroup
@@ -81,7 +81,7 @@ class RunService:
         broadcast_report = group.register_broadcast("runs.report", Report, self.reports.put)
         self._screening = tools.backlog.screening
         self._progress = ProgressCache()
-        self._rehearsals = ComingRehearsals(self.jobs.board)
+        self._test_installs = ComingTestInstalls(self.jobs.board)
         self.jobs.board.collect_live_facts = self.collect_live_facts
         self.known_runners = self._dispatcher.known_runners
         self.known_runners.share = group.register_broadcast("runs.sighting", RunnerSighting, self._store_sighting)
@@ -119,7 +119,7 @@ class RunService:
             rights=self._screening.copy_last_known_rights(),
             is_starting=0 <= now - self._started_at < TIME_TO_CONNECT,
             dashboard_url=self.dashboard_url,
-            coming_trials=self._rehearsals.list_pulls(view),
+            coming_trials=self._test_installs.list_pulls(view),
             cut_off_items=select_cut_off_items(list_running_programs(view.state, self.reports, self.jobs.board)),
         )
 

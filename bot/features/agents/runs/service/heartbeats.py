@@ -23,7 +23,7 @@ from bot.features.agents.runs.service.interruptions import (
     find_stop_for_pending_merge,
 )
 from bot.features.agents.runs.service.issue_text import IssueChangeDetector
-from bot.features.agents.runs.service.late_remarks import LATE_REMARK_MESSAGE, has_late_remark
+from bot.features.agents.runs.service.late_feedback import LATE_FEEDBACK_MESSAGE, has_late_remark
 from bot.features.agents.runs.service.pushed_commits import build_pushed_commit
 from bot.features.agents.runs.service.reports import Report, ReportStore
 from bot.features.agents.runs.service.runner_calls import RunnerCalls
@@ -79,7 +79,7 @@ class HeartbeatHandler:
             change_stop = await self._issue_changes.find_stop_for_change(caller, booking, digest)
             is_remarked = bool(digest) and not change_stop and await has_late_remark(caller, new_booking)
             if is_remarked:
-                change_stop = AgentAttemptEnding.STOPPED, LATE_REMARK_MESSAGE
+                change_stop = AgentAttemptEnding.STOPPED, LATE_FEEDBACK_MESSAGE
             # The machine may have slept while GitHub was asked.
             staleness = staleness or self._stale_work.check_item(caller, booking.item)
             booking = find_booking(profile, token, caller.state)

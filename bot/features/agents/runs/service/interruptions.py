@@ -3,15 +3,15 @@
 from bot.api.caller import Caller
 from bot.features.agents.runs import rules
 from bot.features.agents.runs.bookings.limits import build_budget
-from bot.features.agents.runs.joint_rules import find_closed_pull
 from bot.features.agents.runs.push_guard import WAITS_TO_MERGE_MESSAGE, would_push_to_pull_awaiting_merge
+from bot.features.agents.runs.shared_run_rules import find_closed_pull
 from bot.orchestrator.runtime.freshness import StalenessSummary
 from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.batches import find_accepted_no_change
 from bot.state.feature_tables.bookings import AttemptBooking
 from bot.state.feature_tables.holds import QUESTIONS
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.repairs import has_withheld_question
+from bot.state.feature_tables.shared_runs import SHARED_RUN_MEMBERS
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.work.reasons import WorkStatus
 from bot.work.status import build_work_for_readers, is_open_in_served_repo
@@ -40,7 +40,7 @@ def find_interruption(caller: Caller, booking: AttemptBooking) -> tuple[AgentAtt
         return AgentAttemptEnding.STOPPED, "the issue is on hold"
     if work.get_status(item) is WorkStatus.BLOCKED:
         return AgentAttemptEnding.BLOCKED, "the issue is blocked"
-    member = JOINT_RUN_MEMBERS.of(state).get(item)
+    member = SHARED_RUN_MEMBERS.of(state).get(item)
     if member and find_closed_pull(member.plan, item.repo, state):
         return AgentAttemptEnding.STOPPED, "the pull request of its plan was closed"
     if rules.find_booking_claim(booking, state) is None:
@@ -53,10 +53,10 @@ def find_interruption(caller: Caller, booking: AttemptBooking) -> tuple[AgentAtt
 def find_stop_for_pending_merge(caller: Caller, booking: AttemptBooking) -> tuple[AgentAttemptEnding, str] | None:
     """Return an ending and a message if the attempt would push to a pull request that waits to be merged.
 
-    An attempt in a joint run is not stopped: it waits instead.
+    An attempt in a shared run is not stopped: it waits instead.
     """
-    is_joint = booking.item in JOINT_RUN_MEMBERS.of(caller.state)
-    if is_joint or not would_push_to_pull_awaiting_merge(booking.item, caller.build_work_model()):
+    is_shared = booking.item in SHARED_RUN_MEMBERS.of(caller.state)
+    if is_shared or not would_push_to_pull_awaiting_merge(booking.item, caller.build_work_model()):
         return None
     return AgentAttemptEnding.STOPPED, WAITS_TO_MERGE_MESSAGE
 

@@ -8,12 +8,12 @@ from bot.api.caller import Caller
 from bot.basics.record import replace
 from bot.basics.vocabulary import Instant, IssueId, RepoId
 from bot.features.agents.runs.bookings.limits import list_running_bookings
-from bot.features.agents.runs.joint_lookup import JointRunLookup
-from bot.features.agents.runs.joint_rules import map_needed_repositories
-from bot.features.agents.runs.service.joint_selection import build_preview_state
 from bot.features.agents.runs.service.known_runners import describe_runner
 from bot.features.agents.runs.service.obstacle_texts import explain_runner_obstacle
 from bot.features.agents.runs.service.requesting import explain_manual_step
+from bot.features.agents.runs.service.shared_run_selection import build_preview_state
+from bot.features.agents.runs.shared_run_lookup import SharedRunLookup
+from bot.features.agents.runs.shared_run_rules import map_needed_repositories
 from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.runs.turns.chain import choose_in_chain
 from bot.features.agents.runs.turns.live_facts import Runner
@@ -26,10 +26,10 @@ from bot.record.clients import MACHINE_FAULTS, AgentAttemptEnding
 from bot.record.snapshots import Actor
 from bot.runner_api import runs as types
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt, find_last_set_up_fault
-from bot.state.feature_tables.joint_runs import JOINT_RUNS, list_run_members
 from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS, find_unapproved_workflows
 from bot.state.feature_tables.repair_causes import list_flaw_names
 from bot.state.feature_tables.repairs import RepairReason, is_persons_pull
+from bot.state.feature_tables.shared_runs import SHARED_RUNS, list_run_members
 from bot.state.feature_tables.taken import find_taken_reason
 from bot.work.graph import find_reachable
 from bot.work.manual_steps import is_manual_step
@@ -67,7 +67,7 @@ SKIP_REASON_TEXTS = {
     TurnCause.RUNNING: "still running",
     TurnCause.RESERVED: "left to the fallback (`ecos run status` shows its state)",
     TurnCause.LATER_TESTS: "to be tested again once the other issues have joined",
-    TurnCause.NEXT_ROUND: "waiting for the next round, since two pull requests would wait for each other "
+    TurnCause.NEXT_OCCURRENCE: "waiting for the next round, since two pull requests would wait for each other "
     "(merge the open ones)",
     TurnCause.CLOSED_PULL: "held since the plan's pull request was closed (reopen it, or answer the question)",
     TurnCause.BACKOFF: "in a repository where this machine just failed",
@@ -122,8 +122,8 @@ class IssueSelector:
         work = backlog.get_work_view(caller)
         if is_preview and params.together is not None:
             work = WorkModel(build_preview_state(caller, params), work.sees, caller.ports.now())
-        self.joint_runs = JointRunLookup(work)
-        self._has_joint_runs = bool(JOINT_RUNS.of(work.state))
+        self.joint_runs = SharedRunLookup(work)
+        self._has_shared_runs = bool(SHARED_RUNS.of(work.state))
         repos = None if caller.works == caller.sees else caller.works
         self._selection = ItemFilter(repos, only=self.issue)
         now = caller.ports.now()
@@ -174,8 +174,8 @@ class IssueSelector:
 
     @cached_property
     def _startable_blocked_issues(self) -> list[IssueId]:
-        """The selected issues that are blocked for everybody else, but may begin in their joint run."""
-        if not self._has_joint_runs:
+        """The selected issues that are blocked for everybody else, but may begin in their shared run."""
+        if not self._has_shared_runs:
             return []
         # The board keeps each status, while the lookup would compute those of all issues anew.
         selected_issues = self._backlog.sort_items(self._caller, self.plan, self._selection)

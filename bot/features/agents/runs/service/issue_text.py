@@ -14,9 +14,9 @@ from bot.record.clients import AgentAttemptEnding
 from bot.state.feature_tables.approvals import EDITS
 from bot.state.feature_tables.bookings import AttemptBooking
 from bot.state.feature_tables.claims import find_closing_pull, get_stored_marks
-from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.feature_tables.run_requests import is_run_requested, lacks_required_label
+from bot.state.feature_tables.shared_runs import has_state
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.skills import hash_label_as_skill
 

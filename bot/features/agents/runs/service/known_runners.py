@@ -12,7 +12,7 @@ from bot.basics.vocabulary import Duration, Instant, IssueId
 from bot.features.agents.runs.service.consent import read_named_people
 from bot.features.agents.runs.service.units import convert_limits_to_settings
 from bot.features.agents.runs.turns.live_facts import Runner
-from bot.record.looks import COPY_PROFILE
+from bot.record.previews import COPY_PROFILE
 from bot.record.reverts import REVERT_PROFILE
 from bot.runner_api import runs as types
 from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS

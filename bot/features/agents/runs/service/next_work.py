@@ -15,9 +15,9 @@ from bot.features.agents.runs.service.consent import list_requesters
 from bot.features.agents.runs.service.fallback_slots import FallbackSlot, build_fallback_slots
 from bot.features.agents.runs.service.issue_selector import NOTHING_READY_REASONS, IssueSelector
 from bot.features.agents.runs.service.issue_text import hash_stored_issue_text
-from bot.features.agents.runs.service.joint_selection import build_preview_state
 from bot.features.agents.runs.service.known_runners import KnownRunners
-from bot.features.agents.runs.service.requesting import validate_joint_run
+from bot.features.agents.runs.service.requesting import validate_shared_run
+from bot.features.agents.runs.service.shared_run_selection import build_preview_state
 from bot.features.agents.runs.service.starting import (
     AttemptStarter,
     count_allowed_slots,
@@ -173,7 +173,7 @@ class WorkDispatcher:
         uses.
         """
         if params.plan and params.together:
-            validate_joint_run(caller, caller.resolve_item(params.plan))
+            validate_shared_run(caller, caller.resolve_item(params.plan))
         chain = list_chain(caller, params, await build_fallback_slots(caller, params))
         state = build_preview_state(caller, params)
         now = caller.ports.now()

@@ -7,18 +7,18 @@ from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import IssueId
-from bot.features.agents.runs.joint_facts import TogetherCalled
 from bot.features.agents.runs.requests import RunCalled, ShownText
 from bot.features.agents.runs.service.issue_text import hash_stored_issue_text, is_text_trusted
+from bot.features.agents.runs.shared_run_facts import TogetherCalled
 from bot.features.plans.drafts.table import list_open_drafts
 from bot.record.draft import DraftPurpose
 from bot.record.snapshots import Actor
 from bot.runner_api import inspection
-from bot.state.feature_tables.joint_runs import get_stored_together_choice
 from bot.state.feature_tables.run_requests import RunRequest, lacks_required_label
-from bot.work.joint import find_other_joint_plan, map_issues_to_joint_plans
+from bot.state.feature_tables.shared_runs import get_stored_together_choice
 from bot.work.manual_steps import MANUAL_STEP_LABEL, is_manual_step
 from bot.work.runnable import is_plan, list_issues_to_run
+from bot.work.shared_runs import find_other_plan_with_shared_run, map_issues_to_plans_with_shared_runs
 from bot.work.status import WorkModel, can_work_go_on, is_open_issue_in_served_repo
 
 
@@ -27,7 +27,7 @@ class TextNotApproved(UserMistake):
 
 
 class RunsWithOtherPlan(UserMistake):
-    """An issue already belongs to the joint run of another plan. An issue can be in only one joint run."""
+    """An issue already belongs to the shared run of another plan. An issue can be in only one shared run."""
 
 
 def explain_manual_step(caller: Caller, step: IssueId) -> str:
@@ -98,21 +98,21 @@ def preselect_together(plan: IssueId, work: WorkModel) -> bool | None:
     That is the stored choice, and otherwise yes wherever it is possible. The result is None if there is
     nothing to choose, as for a part of a plan that runs together.
     """
-    plans = map_issues_to_joint_plans(work)
+    plans = map_issues_to_plans_with_shared_runs(work)
     if not _can_run_together(plan, work) or plans.get(plan, plan) != plan:
         return None
     if (stored := get_stored_together_choice(plan, work.state)) is not None:
         return stored
-    return find_other_joint_plan(plan, work) is None
+    return find_other_plan_with_shared_run(plan, work) is None
 
 
-def validate_joint_run(caller: Caller, plan: IssueId) -> None:
+def validate_shared_run(caller: Caller, plan: IssueId) -> None:
     """Raise UserMistake unless the issues of ``plan`` can run together."""
     work = caller.build_work_model()
     name = caller.format_item_name(plan)
     if not _can_run_together(plan, work):
         raise UserMistake(f"{name} is no open plan: only the issues of a plan can run together")
-    plans = map_issues_to_joint_plans(work)
+    plans = map_issues_to_plans_with_shared_runs(work)
     for issue in list_issues_to_run(plan, work):
         if (other_plan := plans.get(issue, plan)) != plan:
             raise RunsWithOtherPlan(
@@ -124,5 +124,5 @@ def validate_joint_run(caller: Caller, plan: IssueId) -> None:
 async def set_run_together(calls: Calls, caller: Caller, plan: IssueId, by: Actor, together: bool) -> None:
     """Record whether the issues of ``plan`` run together. Raises UserMistake or Outage."""
     if together:
-        validate_joint_run(caller, plan)
+        validate_shared_run(caller, plan)
     await calls.submit_and_await_decision(TogetherCalled(plan, by, together))

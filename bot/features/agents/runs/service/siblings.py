@@ -9,8 +9,8 @@ from bot.runner_api import siblings
 from bot.runner_api.pins import MAX_PULLS_PER_SIBLING, ListPrivateDependencies, PrivateDependency
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import find_closing_items
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, has_state, list_needed_pulls, list_pull_members
 from bot.state.feature_tables.pull_tests import list_unmoved_pins
+from bot.state.feature_tables.shared_runs import SHARED_RUN_MEMBERS, has_state, list_needed_pulls, list_pull_members
 from bot.state.model import State
 from bot.state.visibility import may_show_code
 from bot.work.graph import find_reachable
@@ -105,8 +105,8 @@ def _list_workspace_issues(own_repo: RepoId, params: siblings.ListSiblings, stat
 
 
 def _list_basis_pulls(issues: Iterable[IssueId], state: State) -> list[IssueId]:
-    """List the pull requests of joint runs that ``issues`` were built on, directly or not."""
-    members = filter(None, map(JOINT_RUN_MEMBERS.of(state).get, issues))
+    """List the pull requests of shared runs that ``issues`` were built on, directly or not."""
+    members = filter(None, map(SHARED_RUN_MEMBERS.of(state).get, issues))
     direct_pulls = [needed_pull for member in members for needed_pull in member.needs]
     return _list_reachable_items(direct_pulls, lambda pull: list_needed_pulls(pull, state))
 

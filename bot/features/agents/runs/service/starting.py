@@ -16,8 +16,6 @@ from bot.features.agents.runs.bookings.metering import assume_cost, estimate_los
 from bot.features.agents.runs.branches import is_runner_branch
 from bot.features.agents.runs.facts import BeatCalled, StartCalled, prepare_run
 from bot.features.agents.runs.fallbacks import has_free_slot
-from bot.features.agents.runs.joint_lookup import JointRunLookup
-from bot.features.agents.runs.joint_rules import find_open_pull
 from bot.features.agents.runs.rules import decide_attempt_start, find_booking_claim
 from bot.features.agents.runs.service.attempt_spec import add_attempt_to_spec, build_attempt_spec
 from bot.features.agents.runs.service.batch_pacing import wait_for_room
@@ -35,6 +33,8 @@ from bot.features.agents.runs.service.pull_lookups import (
 )
 from bot.features.agents.runs.service.questions import build_question_texts
 from bot.features.agents.runs.service.runner_calls import RunnerCalls
+from bot.features.agents.runs.shared_run_lookup import SharedRunLookup
+from bot.features.agents.runs.shared_run_rules import find_open_pull
 from bot.features.agents.runs.turns.live_facts import Runner
 from bot.features.agents.runs.watcher import build_vanished_end_call
 from bot.features.agents.tools.backlog import RankedBacklog
@@ -51,7 +51,7 @@ from bot.state.feature_tables.claims import find_closing_pull
 from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
-from bot.work.joint import can_begin_in_joint_run, list_unmerged_prerequisites
+from bot.work.shared_runs import can_begin_in_shared_run, list_unmerged_prerequisites
 
 
 class AttemptStarter:
@@ -96,10 +96,10 @@ class AttemptStarter:
         """Describe the spec for ``item``, and fetch the branch of ``pull`` if it is a repair.
 
         If GitHub does not answer for that pull request or has closed it, the repair is postponed and the
-        result is None, so that other work goes on. So is an issue whose joint pull request was just closed,
+        result is None, so that other work goes on. So is an issue whose shared pull request was just closed,
         or whose spec meets a bug.
         """
-        if pull is None and (closed_pull := await _find_just_closed_joint_pull(caller, item)):
+        if pull is None and (closed_pull := await _find_just_closed_shared_pull(caller, item)):
             name = caller.format_item_name(closed_pull)
             self.postponements.postpone_start(caller, item, f"{name} was just closed, so its plan waits.")
             return None
@@ -320,9 +320,9 @@ def list_chain(caller: Caller, params: types.Next, fallbacks: Sequence[FallbackS
     return (describe_runner(caller, params), *(slot.runner for slot in fallbacks)) if fallbacks else ()
 
 
-async def _find_just_closed_joint_pull(caller: Caller, item: IssueId) -> IssueId | None:
+async def _find_just_closed_shared_pull(caller: Caller, item: IssueId) -> IssueId | None:
     """Return the pull request that ``item`` would join, if it was closed unmerged and ecos has yet to read that."""
-    plan = JointRunLookup(caller.build_work_model()).find_plan(item)
+    plan = SharedRunLookup(caller.build_work_model()).find_plan(item)
     pull = find_open_pull(plan, item.repo, caller.state) if plan else None
     return pull if pull and await was_closed_unmerged(caller, pull) else None
 
@@ -330,7 +330,7 @@ async def _find_just_closed_joint_pull(caller: Caller, item: IssueId) -> IssueId
 def simulate_start(caller: Caller, call: StartCalled, state: State) -> tuple[Fact, ...]:
     """Return the facts that the log would add for ``call``, or no facts if it would refuse the call."""
     claim_call = WorkCalled(call.item, WorkCallVerb.CLAIM, call.by, pull=call.pull)
-    is_unblocked = call.joint and can_begin_in_joint_run(call.item, call.joint, caller.build_work_model())
+    is_unblocked = call.joint and can_begin_in_shared_run(call.item, call.joint, caller.build_work_model())
     if not is_unblocked and find_status_refusal(claim_call, caller.build_work_model(), is_runner=True):
         return ()
     return decide_attempt_start(call, state, caller.ports.now()).facts

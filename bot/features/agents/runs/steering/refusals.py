@@ -4,7 +4,7 @@ from enum import StrEnum
 from typing import ClassVar
 
 from bot.basics.vocabulary import IssueId
-from bot.features.agents.proposals.texts import SplitMistake, render_split_problem
+from bot.features.agents.split_drafts.texts import SplitMistake, render_split_problem
 from bot.orchestrator.say.audience import Audience
 from bot.record.kind import kind
 from bot.record.message import Message

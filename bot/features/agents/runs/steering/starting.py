@@ -7,13 +7,13 @@ The command also allows what other people have asked for at the item, which may 
 from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, Permission, RepoId
 from bot.commands.arguments import ArgumentSlot
-from bot.features.agents.proposals.texts import SplitMistake
 from bot.features.agents.runs.bookings.limits import is_base_failing
 from bot.features.agents.runs.requests import RunRequested
 from bot.features.agents.runs.steering.commands import RunCommand, list_targets_of_person
 from bot.features.agents.runs.steering.refusals import RefusalReason, RunChoiceRefused, SteeringRefused
 from bot.features.agents.split.rights import fetch_write_rights
 from bot.features.agents.split.run_choice import RunOptions, choose_run, read_run_options
+from bot.features.agents.split_drafts.texts import SplitMistake
 from bot.features.plans.drafts.table import list_open_drafts
 from bot.orchestrator.inputs.command_answer import (
     CommandAnswer,

@@ -3,15 +3,15 @@
 from collections.abc import Iterator, Sequence
 
 from bot.basics.vocabulary import IssueId
-from bot.features.agents.proposals.facts import SPLITS
 from bot.features.agents.runs.turns.live_facts import Runner
+from bot.features.agents.split_drafts.facts import SPLITS
 from bot.features.pulls.merging.observed.dropped_work import list_pulls_with_dropped_work
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import MARKS
-from bot.state.feature_tables.joint_runs import JOINT_RUNS
 from bot.state.feature_tables.repair_causes import find_issue_for_repair, list_repair_causes
 from bot.state.feature_tables.repairs import REPAIRS, is_push_allowed
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, lacks_required_label
+from bot.state.feature_tables.shared_runs import SHARED_RUNS
 from bot.state.imports import is_filled_by_scan
 from bot.state.model import State
 from bot.work.plan import compute_progress, find_remaining_items
@@ -66,7 +66,7 @@ def _list_given_issues(work: WorkModel) -> Iterator[IssueId]:
 def _list_given_plans(given_issues: set[IssueId], work: WorkModel, runners: Sequence[Runner]) -> Iterator[IssueId]:
     """Yield the plans that run together, that a runner works on, or of which agents got at least half."""
     state = work.state
-    yield from (plan for plan, run in JOINT_RUNS.of(state).items() if not run.is_ended)
+    yield from (plan for plan, run in SHARED_RUNS.of(state).items() if not run.is_ended)
     for runner in runners:
         if named_item := runner.plan or runner.issue:
             yield named_item

@@ -5,8 +5,8 @@ from bot.features.agents.runs.turn import Turn, TurnCause
 from bot.features.pulls.merging.observed.dropped_work import list_dropped_issues
 from bot.state.feature_tables.drops import DROPS, DropStage, list_pending_drops
 from bot.state.feature_tables.job_waits import find_untaken_job
-from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.repair_causes import find_issue_for_repair, find_pull_to_repair
+from bot.state.feature_tables.shared_runs import has_state
 from bot.work.status import WorkModel
 
 TIME_TO_CLOSE_DROPPED = Duration(2 * 60_000)

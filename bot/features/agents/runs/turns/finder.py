@@ -5,8 +5,7 @@ from functools import cache, cached_property
 from bot.basics.record import replace
 from bot.basics.vocabulary import Duration, IssueId, Permission
 from bot.features.agents.claims.of_repairs.second_run import find_second_run_deadline
-from bot.features.agents.proposals.facts import SPLITS
-from bot.features.agents.runs.joint_lookup import JointRunLookup
+from bot.features.agents.runs.shared_run_lookup import SharedRunLookup
 from bot.features.agents.runs.turn import Mover, Turn, TurnCause
 from bot.features.agents.runs.turns.asked_work import find_asked_work, needs_no_issue
 from bot.features.agents.runs.turns.batches import is_left_behind
@@ -14,6 +13,7 @@ from bot.features.agents.runs.turns.drops import find_drop_turn
 from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.agents.runs.turns.pulls import find_pull_cause
 from bot.features.agents.runs.turns.runners import StartTurnFinder, is_agent_at_work
+from bot.features.agents.split_drafts.facts import SPLITS
 from bot.features.plans.drafts.table import OPEN_DRAFTS, list_open_drafts
 from bot.features.pulls.merging.observed.dropped_work import list_pulls_with_dropped_work
 from bot.record.draft import DraftPurpose
@@ -22,17 +22,17 @@ from bot.state.feature_tables.attempts import AGENT_RUNS, is_claimed_by_runner
 from bot.state.feature_tables.batches import BATCH_ISSUES, is_being_closed_unchanged
 from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, ClaimStage
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
 from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS
 from bot.state.feature_tables.merges import find_merge_request, is_awaiting_merge
+from bot.state.feature_tables.plan_feedback import WISHES, list_plan_feedback, may_grow_by_plan_feedback
 from bot.state.feature_tables.repair_causes import find_pull_to_repair
 from bot.state.feature_tables.repairs import get_repair_state, is_taken_by_person
 from bot.state.feature_tables.run_requests import find_script
-from bot.state.feature_tables.wishes import WISHES, list_wishes, may_grow_by_wish
+from bot.state.feature_tables.shared_runs import SHARED_RUN_MEMBERS, find_joined_pull
 from bot.work.endings import is_done
-from bot.work.joint import can_begin_in_joint_run
 from bot.work.plan import can_be_closed, compute_progress, find_remaining_items
 from bot.work.reasons import ReasonKind, StatusReason
+from bot.work.shared_runs import can_begin_in_shared_run
 from bot.work.status import WorkModel
 
 TIME_TO_CLOSE = Duration(30_000)
@@ -62,7 +62,7 @@ class TurnFinder:
 
     def __init__(self, work: WorkModel, live: LiveFacts) -> None:
         self.work = work
-        self.joint_runs = JointRunLookup(work)
+        self.joint_runs = SharedRunLookup(work)
         self._state = work.state
         self._live = live
         self._starts = StartTurnFinder(work, live, self.joint_runs)
@@ -94,15 +94,15 @@ class TurnFinder:
             turn.mover in (Mover.AGENT, Mover.RUNNER) or turn.cause is TurnCause.CATCHING_UP for turn in turns
         )
 
-    def awaits_rehearsal(self, pull: IssueId) -> bool:
+    def awaits_test_install(self, pull: IssueId) -> bool:
         """Return whether the review of ``pull`` is put off until a runner has tried its pins."""
         return pull in self._live.coming_trials and not find_merge_request(pull, self._state)
 
     @cached_property
     def growing_plans(self) -> set[IssueId]:
-        """The plans whose joint run will get another commit by itself, or after an answer."""
-        members = JOINT_RUN_MEMBERS.of(self._state)
-        plans = {plan for plan in WISHES.of(self._state) if may_grow_by_wish(plan, self._state)}
+        """The plans whose shared run will get another commit by itself, or after an answer."""
+        members = SHARED_RUN_MEMBERS.of(self._state)
+        plans = {plan for plan in WISHES.of(self._state) if may_grow_by_plan_feedback(plan, self._state)}
         plans |= self.items_being_filed.intersection(member.plan for member in members.values())
         for issue in self.asked_work:
             plan = members[issue].plan if issue in members else self.joint_runs.find_plan(issue)
@@ -133,7 +133,7 @@ class TurnFinder:
         return turn.mover in (Mover.AGENT, Mover.RUNNER, Mover.TIME) and not is_left_behind(turn.item, self._state)
 
     def _find_own_turn(self, item: IssueId) -> Turn:
-        """Return the turn at ``item``, without regard to the other issues of its joint run."""
+        """Return the turn at ``item``, without regard to the other issues of its shared run."""
         run = AGENT_RUNS.of(self._state).get(item)
         if run and run.is_running:
             return Turn(item, TurnCause.RUNNING, profile=run.attempts[-1].profile)
@@ -142,8 +142,8 @@ class TurnFinder:
         reasons = self.work.explain_status(item).reasons
         if not reasons and self._is_being_split(item):
             return Turn(item, TurnCause.CATCHING_UP)  # Until its first part is linked, a plan looks like work.
-        joint_plan = self.joint_runs.find_plan(item)
-        if not reasons or (joint_plan and can_begin_in_joint_run(item, joint_plan, self.work)):
+        shared_run_plan = self.joint_runs.find_plan(item)
+        if not reasons or (shared_run_plan and can_begin_in_shared_run(item, shared_run_plan, self.work)):
             return self._find_start_turn(item)
         kinds = {reason.why for reason in reasons}
         if ReasonKind.UPSTREAM in kinds:
@@ -179,7 +179,7 @@ class TurnFinder:
         return {*list_pulls_with_dropped_work(self._state)}
 
     def _find_start_turn(self, item: IssueId) -> Turn:
-        """Return the turn at an item that could begin. One with a proposal needs its approval, not a label."""
+        """Return the turn at an item that could begin. One with a draft needs its approval, not a label."""
         turn = self._starts.find_turn(item, None)
         if turn.cause is TurnCause.NO_LABEL and any(list_open_drafts(item, self._state, DraftPurpose.SPLIT)):
             return self._find_split_turn(item)
@@ -194,9 +194,9 @@ class TurnFinder:
             return Turn(item, TurnCause.CYCLE)
         if item in self.items_being_filed:
             return Turn(item, TurnCause.CATCHING_UP)
-        if may_grow_by_wish(item, self._state):
-            is_with_planner = any(wish.is_with_planner for wish in list_wishes(item, self._state))
-            return Turn(item, TurnCause.WISH) if is_with_planner else self._find_split_turn(item)
+        if may_grow_by_plan_feedback(item, self._state):
+            is_with_planner = any(feedback.is_with_planner for feedback in list_plan_feedback(item, self._state))
+            return Turn(item, TurnCause.PLAN_FEEDBACK) if is_with_planner else self._find_split_turn(item)
         if ReasonKind.UNRESOLVED in kinds or not self.work.list_awaited_items(item):
             return Turn(item, TurnCause.HELD)
         if kinds.issubset(_WAITING_REASONS) and (turn := self._starts.find_later_obstacle(item)):
@@ -313,6 +313,6 @@ class TurnFinder:
         cause = find_pull_cause(pull, self.work)
         if cause is TurnCause.DROPPED_WORK:
             return find_drop_turn(item, pull, self.work)
-        if cause in (TurnCause.REVIEW, TurnCause.CHECKS_PENDING) and self.awaits_rehearsal(pull):
-            return Turn(item, TurnCause.PIN_REHEARSAL, pull)
+        if cause in (TurnCause.REVIEW, TurnCause.CHECKS_PENDING) and self.awaits_test_install(pull):
+            return Turn(item, TurnCause.PIN_TEST_INSTALL, pull)
         return Turn(item, cause, pull)

@@ -5,7 +5,7 @@ from functools import cache, partial
 
 from bot.basics.vocabulary import HOUR, IssueId
 from bot.features.agents.runs.bookings.limits import ProfileBudget, list_running_bookings
-from bot.features.agents.runs.joint_rules import find_joint_wait_reason, needs_new_pull
+from bot.features.agents.runs.shared_run_rules import find_wait_reason_in_shared_run, needs_new_pull
 from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.runs.turns.batches import find_batch_obstacle
 from bot.state.feature_tables.attempts import AGENT_RUNS, find_intervention_reason
@@ -35,20 +35,24 @@ class StartGuard:
         self._find_batch_obstacle = cache(partial(find_batch_obstacle, state=budget.state))
 
     def find_obstacle(
-        self, issue: IssueId, joint_plan: IssueId | None, basis: Collection[IssueId], *, is_repair: bool
+        self, issue: IssueId, shared_run_plan: IssueId | None, basis: Collection[IssueId], *, is_repair: bool
     ) -> TurnCause | None:
         """Return what forbids the start of ``issue``, or None.
 
-        ``basis`` lists the unmerged issues that it builds on in the joint run of ``joint_plan``.
+        ``basis`` lists the unmerged issues that it builds on in the shared run of ``shared_run_plan``.
         """
         state = self._budget.state
         if kept := self._find_wait_for_workflows(issue):
             return kept
-        opens_pull = not is_repair and needs_new_pull(issue, joint_plan, state)
+        opens_pull = not is_repair and needs_new_pull(issue, shared_run_plan, state)
         closed_pull_count = self._closed_pull_count if opens_pull else None
         if limit := self._find_repository_obstacle(issue.repo, closed_pull_count):
             return limit
-        if joint_plan and not is_repair and (wait := find_joint_wait_reason(issue, joint_plan, basis, state)):
+        if (
+            shared_run_plan
+            and not is_repair
+            and (wait := find_wait_reason_in_shared_run(issue, shared_run_plan, basis, state))
+        ):
             return wait
         is_named = issue == self._named_issue
         if fault := self._budget.find_issue_obstacle(self._runner, issue, is_named=is_named):

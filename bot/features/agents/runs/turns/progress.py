@@ -8,8 +8,8 @@ from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.agents.runs.turns.pulls import find_pull_cause
 from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS
 from bot.state.feature_tables.job_waits import list_pulls_without_runner
-from bot.state.feature_tables.joint_runs import list_needed_pulls
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest
+from bot.state.feature_tables.shared_runs import list_needed_pulls
 from bot.work.status import WorkModel
 
 MAX_ANSWER_AGE = Duration(30_000)

@@ -40,7 +40,7 @@ def find_pull_cause(pull: IssueId, work: WorkModel) -> TurnCause:
             return TurnCause.PIN
         if not requested.has_stopped:
             return TurnCause.UNTAKEN_JOB if find_untaken_job(pull, state) else TurnCause.MERGING
-        if not (requested.is_mended or list_repair_causes(pull, state)):
+        if not (requested.is_fixed or list_repair_causes(pull, state)):
             return TurnCause.MERGE_STOPPED
     if is_repair_given_up(pull, state):
         return TurnCause.UNREPAIRED

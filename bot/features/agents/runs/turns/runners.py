@@ -7,7 +7,7 @@ from bot.basics.record import replace
 from bot.basics.vocabulary import DAY, HOUR, Duration, IssueId
 from bot.features.agents.claims.barriers import find_policy_barrier
 from bot.features.agents.claims.of_repairs.rules import may_take_repair
-from bot.features.agents.runs.joint_lookup import JointRunLookup
+from bot.features.agents.runs.shared_run_lookup import SharedRunLookup
 from bot.features.agents.runs.turn import DAILY_LIMITS, Mover, Turn, TurnCause
 from bot.features.agents.runs.turns.chain import choose_in_chain
 from bot.features.agents.runs.turns.live_facts import LiveFacts, Runner
@@ -36,11 +36,11 @@ TIME_TO_START_SCRIPT = Duration(30_000)
 class StartTurnFinder:
     """Finds the turns that depend on runners, for ``TurnFinder``."""
 
-    def __init__(self, work: WorkModel, live: LiveFacts, joint_runs: JointRunLookup) -> None:
+    def __init__(self, work: WorkModel, live: LiveFacts, shared_runs: SharedRunLookup) -> None:
         self._work = work
         self._state = work.state
         self._live = live
-        self._joint_runs = joint_runs
+        self._shared_runs = shared_runs
         self._get_checker = cache(partial(StartChecker, work, rights=live.rights, now=work.now))
         self._get_remaining_items = cache(partial(find_remaining_items, work=work))
 
@@ -67,7 +67,7 @@ class StartTurnFinder:
         """Return whether an agent that connects by itself is at work, and may take ``issue`` without a label."""
         return (
             self._has_agent_without_runner
-            and not self._joint_runs.find_plan(issue)
+            and not self._shared_runs.find_plan(issue)
             and not find_policy_barrier(issue, self._state)
         )
 
@@ -87,7 +87,7 @@ class StartTurnFinder:
             is_new = self._work.now - RUN_REQUESTS.of(self._state)[issue].at < TIME_TO_START_SCRIPT
             cause = TurnCause.CATCHING_UP if is_new or self._live.is_starting else TurnCause.NO_SCRIPT
             return Turn(issue, cause, pull, runner.profile)
-        if self._has_agent_without_runner and not self._joint_runs.find_plan(issue):
+        if self._has_agent_without_runner and not self._shared_runs.find_plan(issue):
             return Turn(issue, TurnCause.QUEUED, pull)
         cause = TurnCause.CATCHING_UP if self._live.is_starting else TurnCause.NO_RUNNER
         return Turn(issue, cause, pull, runner.profile)
@@ -128,7 +128,7 @@ class StartTurnFinder:
             return TurnCause.RESERVED
         checker = self._get_checker(runner)
         budget = checker.budget
-        obstacle = checker.find_issue_obstacle(issue, self._joint_runs.find_plan(issue), pull)
+        obstacle = checker.find_issue_obstacle(issue, self._shared_runs.find_plan(issue), pull)
         obstacle = obstacle or checker.find_runner_obstacle(issue)
         if obstacle is TurnCause.PAUSED and budget.pause and budget.pause.until:
             return TurnCause.BACKOFF

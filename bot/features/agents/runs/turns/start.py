@@ -12,8 +12,8 @@ from bot.features.agents.runs.turns.guard import StartGuard, count_closed_pulls
 from bot.features.agents.runs.turns.live_facts import Runner
 from bot.orchestrator.decide.writer_rights import PermissionCache
 from bot.state.feature_tables.consent import RequestWait
-from bot.work.joint import list_unmerged_prerequisites
 from bot.work.requests import list_attempt_requests
+from bot.work.shared_runs import list_unmerged_prerequisites
 from bot.work.status import WorkModel
 
 
@@ -44,14 +44,16 @@ class StartChecker:
             return obstacle
         return TurnCause.DISK if self.runner.lacks_disk_space else None
 
-    def find_issue_obstacle(self, issue: IssueId, joint_plan: IssueId | None, pull: IssueId | None) -> TurnCause | None:
+    def find_issue_obstacle(
+        self, issue: IssueId, shared_run_plan: IssueId | None, pull: IssueId | None
+    ) -> TurnCause | None:
         """Return why the runner does not start ``issue``, or None. ``pull`` is the pull request to repair."""
         if obstacle := self.eligibility.find_obstacle(issue):
             return obstacle
         if self.find_request_wait(issue, pull):
             return TurnCause.NOT_ALLOWED
-        basis = list_unmerged_prerequisites(issue, self._work) if joint_plan else ()
-        if obstacle := self._guard.find_obstacle(issue, joint_plan, basis, is_repair=bool(pull)):
+        basis = list_unmerged_prerequisites(issue, self._work) if shared_run_plan else ()
+        if obstacle := self._guard.find_obstacle(issue, shared_run_plan, basis, is_repair=bool(pull)):
             return obstacle
         if would_push_to_pull_awaiting_merge(issue, self._work):
             return TurnCause.MERGING

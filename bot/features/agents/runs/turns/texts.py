@@ -13,7 +13,7 @@ from bot.features.agents.runs.turns.finder import TurnFinder, find_approval_subj
 from bot.features.pulls.merging.observed.dropped_work import can_drop_take_out, list_dropped_issues
 from bot.features.pulls.merging.testing.job_wait_texts import explain_untaken_job
 from bot.orchestrator.say.audience import Audience
-from bot.record.looks import COPY_PROFILE
+from bot.record.previews import COPY_PROFILE
 from bot.record.reverts import REVERT_PROFILE
 from bot.state.feature_tables.attempts import find_last_set_up_fault
 from bot.state.feature_tables.pull_tests import is_run_with_token

@@ -104,7 +104,7 @@ class SessionTools:
         words = validate_text("note", request.text)
         if session.closed is not None:
             raise UserMistake(SESSION_CLOSED_MESSAGE)
-        task_remark = (
+        task_note = (
             view.describe_previous_task_status(words, await self._sessions.read_local_notes(session_id))
             if kind in TASK_KINDS
             else ""
@@ -118,7 +118,7 @@ class SessionTools:
         else:
             note = await self._sessions.add_note(session_id, author, kind, words)
         self._sessions.mark_present(session_id, author)
-        message = f"Noted as {note.id} in session {session_id} of {caller.format_item_name(session.item)}.{task_remark}"
+        message = f"Noted as {note.id} in session {session_id} of {caller.format_item_name(session.item)}.{task_note}"
         return {**self._build_outcome(caller, session_id, message), "id": note.id}
 
     async def show(self, caller: Caller, request: tools.SessionShow) -> tools.SessionReport:

@@ -6,16 +6,16 @@ from urllib.parse import unquote
 from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, RepoId
 from bot.crews.brief import Brief
-from bot.features.agents.proposals.code.files import CodeFetcher
-from bot.features.agents.proposals.earlier_work.mentions import list_repositories_meant_by_items
-from bot.features.agents.proposals.names import resolve_repository_name
-from bot.features.agents.proposals.passages import footer
-from bot.features.agents.proposals.repositories import (
+from bot.features.agents.split.by_agent.neighbours import select_neighbours
+from bot.features.agents.split_drafts.code.files import CodeFetcher
+from bot.features.agents.split_drafts.earlier_work.mentions import list_repositories_meant_by_items
+from bot.features.agents.split_drafts.names import resolve_repository_name
+from bot.features.agents.split_drafts.passages import footer
+from bot.features.agents.split_drafts.repositories import (
     find_named_repositories,
     find_repository_words,
     list_plan_repositories,
 )
-from bot.features.agents.split.by_agent.neighbours import select_neighbours
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.record.readings import InputFile
@@ -46,7 +46,7 @@ def find_source_file(plan: IssueId, audience: Audience) -> SourceFile | None:
 
 
 def list_wanted_repositories(brief: Brief, audience: Audience) -> list[RepoId]:
-    """List the repositories of the plan, of its file, of a wish, and of the proposal that the wish revises.
+    """List the repositories of the plan, of its file, of feedback, and of the draft that the feedback revises.
 
     A library or user of one of them counts wherever the plan has its name, since the work may well be there.
     """

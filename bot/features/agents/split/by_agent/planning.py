@@ -1,4 +1,4 @@
-"""Has an agent make the proposal of one split, and sends an invalid answer back once."""
+"""Has an agent make the draft of one split, and sends an invalid answer back once."""
 
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from copy import replace
@@ -11,16 +11,16 @@ from bot.crews.brief import Brief
 from bot.crews.coding_agent import CORRECTABLE_FAULTS, render_repair_request
 from bot.crews.due_steps import MAX_ERROR_LENGTH
 from bot.crews.port import Finished
-from bot.crews.proposal import Proposal
 from bot.crews.serialization import MalformedJson
 from bot.crews.split.due_steps import SplitRole, dump_prompt_json
 from bot.crews.split.planner_task import number_lines, parse_planner_answer
-from bot.features.agents.proposals.names import list_destination_repos, resolve_repository_field
-from bot.features.agents.proposals.passages.whole_plan import read_whole_plan
+from bot.crews.split_draft import SplitDraft
 from bot.features.agents.split.by_agent import material, prompt
 from bot.features.agents.split.by_agent.planning_job import build_planning_job
 from bot.features.agents.split.lookups import SplitLookups
 from bot.features.agents.split.open_lines import map_open_lines_to_starts
+from bot.features.agents.split_drafts.names import list_destination_repos, resolve_repository_field
+from bot.features.agents.split_drafts.passages.whole_plan import read_whole_plan
 from bot.features.plans.drafts.by_agent.steps import CoveredRepos, ReadingSteps
 from bot.features.plans.drafts.table import Draft, DraftStage
 from bot.features.plans.drafts.writers.draft_writer import build_item_audience
@@ -33,11 +33,11 @@ from bot.state.views import get_issue_ref
 from bot.state.visibility import may_show_code
 from bot.text.plain import to_plain_line
 from bot.work.checkouts import name_checkouts
+from bot.work.plan_feedback import map_commits_for_planner
 from bot.work.requests import list_split_requests
-from bot.work.wishes import map_commits_for_planner
 
-_PromptRenderer = Callable[[Proposal | None, str, CoveredRepos], str]
-"""Renders the prompt with the last proposal and its correction."""
+_PromptRenderer = Callable[[SplitDraft | None, str, CoveredRepos], str]
+"""Renders the prompt with the last draft and its correction."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -56,8 +56,8 @@ class AgentPlanning:
     def _audience(self) -> Audience:
         return build_item_audience(self.brief.target, self.context)
 
-    async def make_proposal(self, draft: Draft, *, is_from_terminal: bool) -> Finished:
-        """Return the agent's proposal, which is not verified yet, or why there is none."""
+    async def make_draft(self, draft: Draft, *, is_from_terminal: bool) -> Finished:
+        """Return the agent's draft, which is not verified yet, or why there is none."""
         wanted = material.list_wanted_repositories(self.brief, self._audience)
         repos_at_work = [issue.id.repo for issue in self.brief.issues_at_work]
         repos = self.lookups.code_tools.admit_checkouts([*wanted, *repos_at_work])
@@ -65,7 +65,7 @@ class AgentPlanning:
         open_lines = await self.context.run_in_thread(partial(_number_open_lines, self.brief, self._audience))
         surroundings = await self.lookups.describe_surroundings(self.brief, repos)
 
-        def render_prompt(last: Proposal | None, correction: str, covered: CoveredRepos) -> str:
+        def render_prompt(last: SplitDraft | None, correction: str, covered: CoveredRepos) -> str:
             brief = replace(self.brief, work=tuple(work for work in self.brief.work if work.item.repo in covered))
             data = {"open_lines": open_lines, "checkouts": self._describe_checkouts(reading, covered)}
             return prompt.render_agent_prompt(brief, data | surroundings.describe(covered), last, correction)
@@ -82,22 +82,22 @@ class AgentPlanning:
         list_requests = partial(list_split_requests, draft.item, draft.by, draft.at)
         steps = ReadingSteps(job, partial(self._limit_reading, reading), self.context, on_taken, list_requests)
         with steps.post():
-            proposal, result = await self._ask_and_correct(steps, render_prompt)
+            split_draft, result = await self._ask_and_correct(steps, render_prompt)
         missing = [repo for repo in repos if repo in result.missing_checkouts]
         self.lookups.code_tools.unavailable_repos.update(missing)
         await self.lookups.code_tools.detect_missing_bases(repos if result.fault is CrewFault.NO_CHECKOUT else missing)
         trouble = to_plain_line(result.detail, MAX_ERROR_LENGTH) or None
         if not all(map(self._may_readers_see, repos)):
             return Finished((), DraftAuthorKind.TEMPLATE, fault=CrewFault.UNGROUNDED)
-        if proposal is None:
+        if split_draft is None:
             return Finished((), DraftAuthorKind.TEMPLATE, trouble, result.fault, agent=self.profile)
-        self.lookups.code_tools.record_destinations(self._resolve_destinations(proposal))
-        await self.log_step(SplitRole.PLANNER, dump_prompt_json(proposal))
-        return Finished((), DraftAuthorKind.CREW, trouble, proposal=proposal, agent=self.profile)
+        self.lookups.code_tools.record_destinations(self._resolve_destinations(split_draft))
+        await self.log_step(SplitRole.PLANNER, dump_prompt_json(split_draft))
+        return Finished((), DraftAuthorKind.CREW, trouble, proposal=split_draft, agent=self.profile)
 
-    def _resolve_destinations(self, proposal: Proposal) -> set[RepoId]:
+    def _resolve_destinations(self, split_draft: SplitDraft) -> set[RepoId]:
         audience = self._audience
-        return {repo for issue in proposal.issues for repo in resolve_repository_field(issue.repository, audience)}
+        return {repo for issue in split_draft.issues for repo in resolve_repository_field(issue.repository, audience)}
 
     def _may_readers_see(self, repo: RepoId) -> bool:
         return may_show_code(self.context.state, repo, self.brief.target.repo)
@@ -148,13 +148,13 @@ class AgentPlanning:
 
     async def _ask_and_correct(
         self, steps: ReadingSteps, render_prompt: _PromptRenderer
-    ) -> tuple[Proposal | None, ReadingResult]:
-        """Return the agent's last readable proposal, if there is one, and the result of its last run."""
+    ) -> tuple[SplitDraft | None, ReadingResult]:
+        """Return the agent's last readable draft, if there is one, and the result of its last run."""
         earlier = self.brief.wish.earlier if self.brief.wish else None
         first, result = await self._ask(steps, render_prompt, earlier, "")
         if result.fault in CORRECTABLE_FAULTS:
             correction = render_repair_request(result.answer, result.detail)
-        elif first and (problems := await self.lookups.list_proposal_problems(first, self.brief, steps.covered_repos)):
+        elif first and (problems := await self.lookups.list_draft_problems(first, self.brief, steps.covered_repos)):
             correction = prompt.render_revision_request(problems)
         else:
             return first, result
@@ -163,30 +163,32 @@ class AgentPlanning:
         return second or first, result
 
     async def _ask(
-        self, steps: ReadingSteps, render_prompt: _PromptRenderer, last: Proposal | None, correction: str
-    ) -> tuple[Proposal | None, ReadingResult]:
-        """Run the agent once. A proposal is returned only once ecos knows which code it quotes."""
+        self, steps: ReadingSteps, render_prompt: _PromptRenderer, last: SplitDraft | None, correction: str
+    ) -> tuple[SplitDraft | None, ReadingResult]:
+        """Run the agent once. A draft is returned only once ecos knows which code it quotes."""
         result = await steps.ask_agent(partial(render_prompt, last, correction))
         if result.fault:
             return None, result
         try:
-            proposal = await self.context.run_in_thread(partial(parse_planner_answer, result.answer, last))
+            split_draft = await self.context.run_in_thread(partial(parse_planner_answer, result.answer, last))
         except MalformedJson as error:
             return None, replace(result, fault=CrewFault.INVALID_ANSWER, detail=str(error))
-        if self._may_reach_other_readers(proposal):
-            texts = _list_texts(proposal) | _list_texts(await self.lookups.mend_paths(proposal, steps.covered_repos))
+        if self._may_reach_other_readers(split_draft):
+            texts = _list_texts(split_draft) | _list_texts(
+                await self.lookups.fix_paths(split_draft, steps.covered_repos)
+            )
             search = await steps.find_quotes(tuple(sorted(texts)))
             if search.fault:
                 return None, search
             self.lookups.code_tools.record_quotes(search.quotes)
-        return replace(proposal, lines_read=None), result
+        return replace(split_draft, lines_read=None), result
 
-    def _may_reach_other_readers(self, proposal: Proposal) -> bool:
-        """Return whether ``proposal`` may be shown to people who cannot see all that the agent could read."""
+    def _may_reach_other_readers(self, split_draft: SplitDraft) -> bool:
+        """Return whether ``split_draft`` may be shown to people who cannot see all that the agent could read."""
         audience = self._audience
         state = audience.state
         plan = self.brief.target
-        named = self._resolve_destinations(proposal)
+        named = self._resolve_destinations(split_draft)
         targets = [repo for repo in list_destination_repos(plan, audience, named) if repo in named]
         return any(
             state.repositories[target].snapshot.visibility is Visibility.PUBLIC
@@ -205,10 +207,10 @@ def _number_open_lines(brief: Brief, audience: Audience) -> dict[str, str]:
     return {line.id: prefixes.get(line.id, "") + line.words for line in brief.theory}
 
 
-def _list_texts(proposal: Proposal) -> set[str]:
+def _list_texts(split_draft: SplitDraft) -> set[str]:
     return {
-        *(text for issue in proposal.issues for text in (issue.title, issue.body, *issue.skills)),
-        *(entry.why for entry in proposal.left_out),
-        *(dependency.why for dependency in proposal.dependencies),
-        *filter(None, [proposal.reply, proposal.title]),
+        *(text for issue in split_draft.issues for text in (issue.title, issue.body, *issue.skills)),
+        *(entry.why for entry in split_draft.left_out),
+        *(dependency.why for dependency in split_draft.dependencies),
+        *filter(None, [split_draft.reply, split_draft.title]),
     }

@@ -3,20 +3,20 @@
 from collections.abc import Mapping
 
 from bot.crews.brief import Brief
-from bot.crews.proposal import MAX_PROPOSED_ISSUES, Proposal, Revision
 from bot.crews.split.due_steps import SplitRole, dump_prompt_json
 from bot.crews.split.planner_task import (
     PROMPTS,
     describe_plan,
-    describe_wish,
+    describe_plan_feedback,
     get_answer_fields,
     is_short_request,
     number_lines,
     render_answer_form,
     render_instructions,
-    render_wish_instructions,
+    render_plan_feedback_instructions,
     wrap_in_data_block,
 )
+from bot.crews.split_draft import MAX_PROPOSED_ISSUES, Revision, SplitDraft
 from bot.record.readings import ANSWER_FILE, INPUT_FOLDER
 
 PLAN_FILE = "numbered-plan.txt"
@@ -26,7 +26,7 @@ MAX_INLINE_PLAN_CHARS = 60_000
 
 
 def render_agent_prompt(
-    brief: Brief, surroundings: Mapping[str, object], last_proposal: Proposal | None, correction: str
+    brief: Brief, surroundings: Mapping[str, object], last_draft: SplitDraft | None, correction: str
 ) -> str:
     """Return the whole prompt. Each run of an agent starts without memory, so a ``correction`` comes with the task.
 
@@ -46,14 +46,17 @@ def render_agent_prompt(
         *(_render_plan_text(brief) if has_long_task else ()),
     ]
     if brief.wish:
-        blocks += [render_wish_instructions(SplitRole.PLANNER, brief.wish), _render_data(describe_wish(brief.wish))]
+        blocks += [
+            render_plan_feedback_instructions(SplitRole.PLANNER, brief.wish),
+            _render_data(describe_plan_feedback(brief.wish)),
+        ]
     blocks.append(correction)
-    if last_proposal:
-        blocks.append(_render_data({"proposal": get_answer_fields(last_proposal)}))
+    if last_draft:
+        blocks.append(_render_data({"proposal": get_answer_fields(last_draft)}))
     blocks += [
         texts["last_check"] if has_long_task else "",
         texts["closing"].format(answer=ANSWER_FILE),
-        render_answer_form(Revision if last_proposal else Proposal, brief),
+        render_answer_form(Revision if last_draft else SplitDraft, brief),
     ]
     return "\n\n".join(filter(None, blocks)) + "\n"
 
@@ -68,7 +71,7 @@ def _render_plan_text(brief: Brief) -> list[str]:
 
 
 def render_revision_request(problems: object) -> str:
-    """Return the correction for a proposal with ``problems``."""
+    """Return the correction for a draft with ``problems``."""
     return f"{PROMPTS['revision']}\n\n{_render_data({'problems': problems})}"
 
 

@@ -3,8 +3,7 @@
 from collections.abc import Awaitable, Callable, Sequence
 
 from bot.basics.record import replace
-from bot.features.agents.looks.asking import look_at
-from bot.features.agents.proposals.names import can_file_issues
+from bot.features.agents.previews.asking import preview_change
 from bot.features.agents.split.choice.rule import (
     ChoiceFacts,
     ChoiceScope,
@@ -12,12 +11,13 @@ from bot.features.agents.split.choice.rule import (
     list_repositories_to_search,
 )
 from bot.features.agents.split.choice.selectors import Selector, has_only_names, list_searches
+from bot.features.agents.split_drafts.names import can_file_issues
 from bot.github import reader
 from bot.github.listing import fetch_all_pages
 from bot.github.port import Call, Outcome
 from bot.orchestrator.jobs.poster import JobPoster
 from bot.orchestrator.runtime.freshness import FreshnessTracker
-from bot.record.looks import LookQuestion
+from bot.record.previews import PreviewQuestion
 
 
 async def fetch_choice_facts(
@@ -29,7 +29,7 @@ async def fetch_choice_facts(
 ) -> ChoiceFacts:
     """Fetch GitHub's lists of repositories, unless ``selectors`` are only names, and have a runner do their searches.
 
-    Raises Outage, ChoiceRefused and LookFailed.
+    Raises Outage, ChoiceRefused and PreviewFailed.
     """
     if has_only_names(selectors):
         return ChoiceFacts()
@@ -47,8 +47,8 @@ async def fetch_choice_facts(
             )
     facts = ChoiceFacts(listed, failing=frozenset(filter(freshness.is_unreadable, usable)))
     if searches := list_searches(selectors):
-        question = LookQuestion(searches=tuple(dict.fromkeys(map(str, searches))))
-        look = await look_at(list_repositories_to_search(selectors, scope, facts), question, poster)
+        question = PreviewQuestion(searches=tuple(dict.fromkeys(map(str, searches))))
+        look = await preview_change(list_repositories_to_search(selectors, scope, facts), question, poster)
         return replace(
             facts, found={sighting.repo: sighting.found for sighting in look.sightings if not sighting.fault}
         )

@@ -3,9 +3,9 @@
 import re
 from collections.abc import Callable, Iterator
 
-from bot.features.agents.proposals.repositories import find_named_repositories, find_repository_words
 from bot.features.agents.split.choice.selectors import ALL, Selector, SelectorKind
 from bot.features.agents.split.choice.words import unquote
+from bot.features.agents.split_drafts.repositories import find_named_repositories, find_repository_words
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.searches import EXTENSIONS_BY_LANGUAGE, QUOTED_VALUE
 

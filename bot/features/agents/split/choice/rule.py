@@ -8,7 +8,6 @@ from msgspec import field
 from bot.basics.errors import UserMistake
 from bot.basics.record import Record
 from bot.basics.vocabulary import RepoId, Visibility
-from bot.features.agents.proposals.names import can_file_issues
 from bot.features.agents.split.choice.prose import read_prose_selectors
 from bot.features.agents.split.choice.selectors import (
     ALL,
@@ -22,6 +21,7 @@ from bot.features.agents.split.choice.selectors import (
     parse_selectors,
     reveals_code,
 )
+from bot.features.agents.split_drafts.names import can_file_issues
 from bot.record.draft import MAX_CHOSEN_REPOSITORIES
 from bot.record.policy import is_repository_excluded_by_name, matches_pattern
 from bot.record.snapshots import RepositorySnapshot
@@ -153,13 +153,13 @@ def choose_repositories(selectors: Sequence[Selector], scope: ChoiceScope, facts
     if len(chosen) > MAX_CHOSEN_REPOSITORIES:
         problem = f"{len(chosen)} repositories are meant, and a plan can have {MAX_CHOSEN_REPOSITORIES}"
         raise TooManyMatches(f"{problem}. Divide them by patterns or topics", str(len(chosen)))
-    libraries_with_users = (
+    libraries_with_dependents = (
         repos for selector, repos in candidates.wanted.items() if selector.kind is SelectorKind.USERS
     )
     return RepositoryChoice(
         repos=chosen,
         left_out=left_out,
-        without_users=tuple(repos[0] for repos in libraries_with_users if len(repos) == 1),
+        without_users=tuple(repos[0] for repos in libraries_with_dependents if len(repos) == 1),
         unmatched_exceptions=tuple(selector.value for selector, repos in candidates.exceptions.items() if not repos),
         considered=frozenset((*candidates.reasons, *candidates.excepted)),
         is_expanded=not has_only_names(selectors),

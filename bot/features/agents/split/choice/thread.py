@@ -1,4 +1,4 @@
-"""Chooses the repositories of a split among those that the plan's readers may know of, and says so in its proposal."""
+"""Chooses the repositories of a split among those that the plan's readers may know of, and says so in its draft."""
 
 from collections.abc import Iterator, Sequence
 from copy import replace
@@ -7,10 +7,7 @@ from functools import partial
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import DraftId, IssueId, RepoId, Visibility
 from bot.crews.brief import Brief
-from bot.features.agents.looks.asking import LookFailed
-from bot.features.agents.proposals.names import resolve_repository_name
-from bot.features.agents.proposals.repositories import list_given_repositories
-from bot.features.agents.proposals.texts import TEXTS
+from bot.features.agents.previews.asking import PreviewFailed
 from bot.features.agents.split.choice.fetching import fetch_choice_facts
 from bot.features.agents.split.choice.rule import (
     ChoiceRefused,
@@ -31,15 +28,18 @@ from bot.features.agents.split.choice.selectors import (
     find_word_position,
     has_only_names,
 )
-from bot.features.agents.split.writer import RenderedProposal
+from bot.features.agents.split.writer import RenderedDraft
+from bot.features.agents.split_drafts.names import resolve_repository_name
+from bot.features.agents.split_drafts.repositories import list_given_repositories
+from bot.features.agents.split_drafts.texts import TEXTS
 from bot.features.plans.drafts.table import Draft
 from bot.features.plans.drafts.writers.draft_writer import NoDraft, build_item_audience
 from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault
 from bot.record.text import Span
-from bot.runner_api.looks import LookFailure
-from bot.state.feature_tables.wishes import find_wish_of_draft
+from bot.runner_api.previews import PreviewFailure
+from bot.state.feature_tables.plan_feedback import find_plan_feedback_of_draft
 from bot.state.model import State
 from bot.text.templates import Markdown
 
@@ -52,7 +52,7 @@ async def choose_for_draft(draft_id: DraftId, draft: Draft, brief: Brief, contex
     audience = build_item_audience(draft.item, context)
     given = [_read_option(value, audience) for value in draft.repositories]
     confirmed = list_given_repositories(draft.item, audience)
-    if not given and (confirmed or find_wish_of_draft(draft.item, draft_id, context.state)):
+    if not given and (confirmed or find_plan_feedback_of_draft(draft.item, draft_id, context.state)):
         return _confirm_again(confirmed, context.state)
     # The brief has no text unless somebody with rights wrote or approved it.
     text = brief.text and f"{brief.title}\n\n{brief.text}"
@@ -73,8 +73,8 @@ async def _choose(
         return choose_repositories(selectors, _build_scope(plan, context), facts)
     except Outage as outage:
         raise NoDraft(CrewFault.UNGROUNDED, str(outage), choice_problem="unlisted") from outage
-    except LookFailed as failure:
-        problem = "no-runner" if failure.reason is LookFailure.NO_RUNNER else "not-searched"
+    except PreviewFailed as failure:
+        problem = "no-runner" if failure.reason is PreviewFailure.NO_RUNNER else "not-searched"
         raise NoDraft(CrewFault.UNGROUNDED, choice_problem=problem) from failure
     except UnknownLanguage as refusal:
         raise NoDraft(CrewFault.UNGROUNDED, choice_problem=f"unknown-language:{refusal.subject}") from refusal
@@ -120,8 +120,8 @@ def _build_scope(plan: IssueId, context: WorkerContext) -> ChoiceScope:
     return ChoiceScope(audience.state, visible, resolve, own=plan.repo, thread_repo=plan.repo)
 
 
-def add_choice_remarks(split: RenderedProposal, choice: RepositoryChoice, audience: Audience) -> RenderedProposal:
-    """Put the list of repositories below the proposal's heading, unless the person has named each of them."""
+def add_choice_notes(split: RenderedDraft, choice: RepositoryChoice, audience: Audience) -> RenderedDraft:
+    """Put the list of repositories below the draft's heading, unless the person has named each of them."""
     if split.text is None or not (choice.is_expanded or choice.left_out):
         return split
     known = [repo for repo in choice.considered if repo in audience.state.repositories]

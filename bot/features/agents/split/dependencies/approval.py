@@ -1,19 +1,19 @@
-"""Reads the ticked dependencies of a proposal, which people may have edited, and checks them again."""
+"""Reads the ticked dependencies of a draft, which people may have edited, and checks them again."""
 
 from collections.abc import Iterator, Sequence
 
 from bot.basics.record import Record, replace
 from bot.basics.vocabulary import IssueId
-from bot.features.agents.proposals import comment
-from bot.features.agents.proposals.facts import NewDependency, SplitPart
-from bot.features.agents.proposals.names import resolve_item_name
-from bot.features.agents.proposals.texts import SplitMistake
 from bot.features.agents.split.dependency_check import DependencyCheck
+from bot.features.agents.split_drafts import comment
+from bot.features.agents.split_drafts.facts import NewDependency, SplitPart
+from bot.features.agents.split_drafts.names import resolve_item_name
+from bot.features.agents.split_drafts.texts import SplitMistake
 from bot.orchestrator.say.audience import Audience
 
 
 class TickedDependencies(Record):
-    """The result of checking the ticked dependencies of a proposal: those to link, and the mistakes in the others."""
+    """The result of checking the ticked dependencies of a draft: those to link, and the mistakes in the others."""
 
     parts: tuple[SplitPart, ...]
     """The new issues, each with the existing issues that are to wait for it."""
@@ -22,19 +22,19 @@ class TickedDependencies(Record):
 
 
 def check_ticked_dependencies(
-    proposal: str, parts: Sequence[SplitPart], plan: IssueId, audience: Audience
+    draft: str, parts: Sequence[SplitPart], plan: IssueId, audience: Audience
 ) -> TickedDependencies:
-    """Return the valid dependencies that are ticked in ``proposal``, and what is wrong with the others.
+    """Return the valid dependencies that are ticked in ``draft``, and what is wrong with the others.
 
-    ``parts`` are the ticked issues of the proposal. A dependency on an unticked issue is skipped.
+    ``parts`` are the ticked issues of the draft. A dependency on an unticked issue is skipped.
     """
     check = DependencyCheck(plan, audience)
     new_issues = {part.key: part for part in parts}
-    written = comment.parse_proposal(proposal)
+    written = comment.parse_split_draft(draft)
     keys = {*written.unticked, *written.unreadable, *(issue.key for issue in written.issues)}
     dependencies: list[NewDependency] = []
     mistakes: list[SplitMistake] = []
-    ticked = (row for row in comment.parse_dependencies(proposal) if row.ticked)
+    ticked = (row for row in comment.parse_dependencies(draft) if row.ticked)
     for row in ticked:
         if not row.is_well_formed or (row.waits_for_proposed_issue and row.items[1] not in keys):
             mistakes.append(SplitMistake(row.key, "unreadable-dependency"))

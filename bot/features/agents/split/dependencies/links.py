@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from bot.features.agents.proposals.facts import Split
+from bot.features.agents.split_drafts.facts import Split
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.link import Link, Origin
 from bot.record.link_facts import LinkAddedByCommand, LinkDeclinedByCommand

@@ -1,16 +1,16 @@
 """Finds the existing issues that should wait for the work that their plan lines name. Pure.
 
-That work is either a new issue of a proposal or another existing item.
+That work is either a new issue of a draft or another existing item.
 """
 
 from collections.abc import Iterator
 
 from bot.basics.vocabulary import IssueId, Relation
-from bot.features.agents.proposals import comment
-from bot.features.agents.proposals.names import resolve_repository_name
 from bot.features.agents.split.dependencies.approval import list_existing_blockers
 from bot.features.agents.split.dependency_check import DependencyCheck
 from bot.features.agents.split.without_model.plan_lines import PlanLines
+from bot.features.agents.split_drafts import comment
+from bot.features.agents.split_drafts.names import resolve_repository_name
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
 from bot.state.feature_tables.plans import PLAN_ENTRIES
@@ -19,12 +19,12 @@ from bot.work.graph import find_reachable
 
 
 def accept_dependencies_on_new_issues(
-    proposal: str, plan: IssueId, check: DependencyCheck, audience: Audience
+    draft: str, plan: IssueId, check: DependencyCheck, audience: Audience
 ) -> Iterator[tuple[IssueId, comment.WrittenIssue]]:
     """Yield each existing issue with the proposed issue that its plan line waits for, if ``check`` accepts
     that link.
     """
-    written = comment.parse_proposal(proposal)
+    written = comment.parse_split_draft(draft)
     plan_entries = PLAN_ENTRIES.of(audience.state).get(plan)
     source = audience.words(plan_entries.text) if plan_entries else None
     if plan_entries is None or source is None:

@@ -1,23 +1,23 @@
-"""Adds the missing dependencies to the text of a proposal: those that the plan's order implies, and a model's."""
+"""Adds the missing dependencies to the text of a draft: those that the plan's order implies, and a model's."""
 
 from collections.abc import Iterator, Sequence
 from copy import replace
 from dataclasses import dataclass
 
 from bot.basics.vocabulary import IssueId
-from bot.crews.proposal import MAX_PROPOSED_DEPENDENCIES, ProposedDependency
-from bot.features.agents.proposals import comment
-from bot.features.agents.proposals.names import resolve_item_name
-from bot.features.agents.proposals.texts import TEXTS
-from bot.features.agents.proposals.verified import VerifiedProposal
+from bot.crews.split_draft import MAX_PROPOSED_DEPENDENCIES, ProposedDependency
 from bot.features.agents.split.dependencies.new_issues import (
     accept_dependencies_on_new_issues,
     list_missing_dependency_links,
 )
 from bot.features.agents.split.dependency_check import DependencyCheck, advise_on_dependencies
 from bot.features.agents.split.left_out import render_as_code
-from bot.features.agents.split.writer import COMMENT_PADDING, RenderedProposal
-from bot.features.plans.drafts.proposal_check import find_placement_flaw, find_text_flaw
+from bot.features.agents.split.writer import COMMENT_PADDING, RenderedDraft
+from bot.features.agents.split_drafts import comment
+from bot.features.agents.split_drafts.names import resolve_item_name
+from bot.features.agents.split_drafts.texts import TEXTS
+from bot.features.agents.split_drafts.verified import VerifiedDraft
+from bot.features.plans.drafts.comment_check import find_placement_flaw, find_text_flaw
 from bot.features.plans.drafts.table import OPEN_DRAFTS, Draft
 from bot.features.plans.drafts.texts import explain_crew_fault
 from bot.orchestrator.say.audience import Audience
@@ -26,12 +26,12 @@ from bot.record.link import Link
 from bot.text.templates import Markdown
 
 _HEADING_START = "\n\n### "
-"""The start of a subheading. The section on dependencies is inserted before the proposal's first subheading."""
+"""The start of a subheading. The section on dependencies is inserted before the draft's first subheading."""
 
 
 @dataclass(frozen=True, slots=True)
 class _DependencyRow:
-    """One dependency in the checklist of a proposal."""
+    """One dependency in the checklist of a draft."""
 
     waiting: str
     """The name of the existing issue that is to wait."""
@@ -42,22 +42,22 @@ class _DependencyRow:
 
 
 def add_dependency_section(
-    proposal: RenderedProposal, verified: VerifiedProposal | None, draft: Draft, audience: Audience
-) -> RenderedProposal:
-    """Return the proposal with as many of the missing dependencies as fit.
+    split_draft: RenderedDraft, verified: VerifiedDraft | None, draft: Draft, audience: Audience
+) -> RenderedDraft:
+    """Return the draft with as many of the missing dependencies as fit.
 
     ``verified`` is the model's answer, if there is one.
     """
     say = TEXTS[audience.language]
     check = DependencyCheck(draft.item, audience)
-    is_by_model = verified is not None and proposal.engine is DraftAuthorKind.CREW
+    is_by_model = verified is not None and split_draft.engine is DraftAuthorKind.CREW
     reasons = _accept_missing_links(
         check, draft.item, verified.dependencies if verified and is_by_model else (), audience
     )
-    rows = [*_list_rows_for_new_issues(proposal.text or "", draft.item, check, audience)]
+    rows = [*_list_rows_for_new_issues(split_draft.text or "", draft.item, check, audience)]
     rows += (_build_link_row(link, reasons[link], audience) for link in check.accepted)
     unticked = _find_unticked_dependencies(draft, audience)
-    before, heading, after = (proposal.text or render_intro_without_issues(proposal, audience)).partition(
+    before, heading, after = (split_draft.text or render_intro_without_issues(split_draft, audience)).partition(
         _HEADING_START
     )
     for count in range(min(len(rows), MAX_PROPOSED_DEPENDENCIES), 0, -1):
@@ -66,13 +66,11 @@ def add_dependency_section(
         text = f"{before}{_HEADING_START}{say.dependencies()}\n\n{boxes}\n\n{note}{heading}{after}"
         if find_placement_flaw(text, COMMENT_PADDING) is None:
             ends = (item for row in rows[:count] for item in row.cites)
-            return replace(proposal, text=text, cites=tuple(sorted({*proposal.cites, *ends})))
-    return proposal
+            return replace(split_draft, text=text, cites=tuple(sorted({*split_draft.cites, *ends})))
+    return split_draft
 
 
-def describe_refused_dependencies(
-    verified: VerifiedProposal | None, plan: IssueId, audience: Audience
-) -> list[Markdown]:
+def describe_refused_dependencies(verified: VerifiedDraft | None, plan: IssueId, audience: Audience) -> list[Markdown]:
     """Return a paragraph that counts the invalid dependencies that a model proposed.
 
     The paragraph names none of them, since an item may be hidden from its readers.
@@ -105,11 +103,11 @@ def _accept_missing_links(
 
 
 def _list_rows_for_new_issues(
-    proposal: str, plan: IssueId, check: DependencyCheck, audience: Audience
+    split_draft: str, plan: IssueId, check: DependencyCheck, audience: Audience
 ) -> Iterator[_DependencyRow]:
     """Yield a row for each existing issue that should wait for a proposed one."""
     say = TEXTS[audience.language]
-    for item, issue in accept_dependencies_on_new_issues(proposal, plan, check, audience):
+    for item, issue in accept_dependencies_on_new_issues(split_draft, plan, check, audience):
         details = say.in_order(earlier=render_as_code(issue.title), later=_render_title(item, audience))
         yield _DependencyRow(str(audience.render_short_name(item)), issue.key, details, (item,))
 
@@ -127,7 +125,7 @@ def _render_title(item: IssueId, audience: Audience) -> Markdown:
 
 
 def _find_unticked_dependencies(draft: Draft, audience: Audience) -> set[tuple[str, ...]]:
-    """Return the item names of each dependency that people unticked in the proposal that ``draft`` revises."""
+    """Return the item names of each dependency that people unticked in the draft that ``draft`` revises."""
     earlier = OPEN_DRAFTS.of(audience.state).get(draft.revises) if draft.revises else None
     text = audience.words(earlier.body) if earlier and earlier.body else None
 
@@ -139,21 +137,21 @@ def _find_unticked_dependencies(draft: Draft, audience: Audience) -> set[tuple[s
     return {tuple(map(normalize_name, row.items)) for row in rows}
 
 
-def render_intro_without_issues(proposal: RenderedProposal, audience: Audience) -> str:
-    """Render the title and first paragraphs of a proposal that has no new issues."""
+def render_intro_without_issues(split_draft: RenderedDraft, audience: Audience) -> str:
+    """Render the title and first paragraphs of a draft that has no new issues."""
     say = TEXTS[audience.language]
     failure_reason = (
         explain_crew_fault(
-            proposal.fault,
-            proposal.flaws,
+            split_draft.fault,
+            split_draft.flaws,
             audience.language,
-            is_practice=audience.state.is_practice,
-            agent=proposal.agent,
+            is_sandbox=audience.state.is_practice,
+            agent=split_draft.agent,
         )
-        if proposal.fault
+        if split_draft.fault
         else ""
     )
-    paragraphs = (f"## {say.title()}", proposal.signature, say.only_dependencies(why=failure_reason))
+    paragraphs = (f"## {say.title()}", split_draft.signature, say.only_dependencies(why=failure_reason))
     return "\n\n".join(filter(None, paragraphs))
 
 
@@ -169,5 +167,5 @@ def _render_dependency_rows(
         tick = " " if (row.waiting, row.blocker) in unticked else "x"
         yield f"- [{tick}] D{number} {say.dependency(waiting=row.waiting, blocker=row.blocker)}"
         details = f"  - {row.details}"
-        if find_text_flaw(details) is None:  # It would make each edit of the proposal invalid.
+        if find_text_flaw(details) is None:  # It would make each edit of the draft invalid.
             yield details

@@ -1,4 +1,4 @@
-"""Adds to a proposal the open issues whose lines are finished, gone or reworded. Pure."""
+"""Adds to a draft the open issues whose lines are finished, gone or reworded. Pure."""
 
 import re
 from collections import defaultdict
@@ -7,16 +7,16 @@ from copy import replace
 
 from bot.basics.vocabulary import IssueId
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH
-from bot.features.agents.proposals.facts import SPLIT_ISSUES
-from bot.features.agents.proposals.passages.filed import find_changed_passages
-from bot.features.agents.proposals.passages.whole_plan import read_whole_plan
-from bot.features.agents.proposals.texts import TEXTS
 from bot.features.agents.split.dependencies.section import render_intro_without_issues
 from bot.features.agents.split.left_out import render_as_code
 from bot.features.agents.split.open_lines import find_filed_lines
 from bot.features.agents.split.origin import SplitOrigin, find_origin_plan, parse_split_origin
-from bot.features.agents.split.writer import COMMENT_PADDING, RenderedProposal
-from bot.features.plans.drafts.proposal_check import find_placement_flaw, find_text_flaw
+from bot.features.agents.split.writer import COMMENT_PADDING, RenderedDraft
+from bot.features.agents.split_drafts.facts import SPLIT_ISSUES
+from bot.features.agents.split_drafts.passages.filed import find_changed_passages
+from bot.features.agents.split_drafts.passages.whole_plan import read_whole_plan
+from bot.features.agents.split_drafts.texts import TEXTS
+from bot.features.plans.drafts.comment_check import find_placement_flaw, find_text_flaw
 from bot.github.writes.marker import hash_text
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.plans import PLAN_ENTRIES
@@ -31,18 +31,18 @@ from bot.text.relations import build_grammar_settings
 from bot.work.listing import build_plan_entry_listing
 
 
-def add_outdated_section(proposal: RenderedProposal, plan: IssueId, audience: Audience) -> RenderedProposal:
-    """Return the proposal with a list of as many outdated issues as fit, each with advice on what to do.
+def add_outdated_section(draft: RenderedDraft, plan: IssueId, audience: Audience) -> RenderedDraft:
+    """Return the draft with a list of as many outdated issues as fit, each with advice on what to do.
 
     The list is added only for a plan that comes from a file, since whoever edits the file does not see the
     issues.
     """
     body = audience.state.items[plan].body
     if body is None or parse_source_file_mark(audience.words(body) or "") is None:
-        return proposal
+        return draft
     say = TEXTS[audience.language]
     rows = dict(_OutdatedIssueFinder(plan, audience).list_outdated_rows())
-    text_above = proposal.text or f"{render_intro_without_issues(proposal, audience)} {say.nothing_to_approve()}"
+    text_above = draft.text or f"{render_intro_without_issues(draft, audience)} {say.nothing_to_approve()}"
     start = f"{text_above}\n\n### {say.outdated()}\n\n"
     for count in range(len(rows), 0, -1):
         lines = [*rows.values()][:count]
@@ -50,8 +50,8 @@ def add_outdated_section(proposal: RenderedProposal, plan: IssueId, audience: Au
             lines.append(f"- {say.more(count=len(rows) - count)}")
         text = start + "\n".join(lines)
         if find_placement_flaw(text, COMMENT_PADDING) is None:
-            return replace(proposal, text=text, cites=tuple(sorted({*proposal.cites, *rows})))
-    return proposal
+            return replace(draft, text=text, cites=tuple(sorted({*draft.cites, *rows})))
+    return draft
 
 
 class _OutdatedIssueFinder:
@@ -97,7 +97,7 @@ class _OutdatedIssueFinder:
             name = str(audience.render_short_name(item))
             title = render_as_code(audience.get_title_text(item) or "…")
             row = say.outdated_issue(name=name, title=title, what=change_kind, words=render_as_code(new_words))
-            if find_text_flaw(row) is not None:  # It would make each edit of the proposal invalid.
+            if find_text_flaw(row) is not None:  # It would make each edit of the draft invalid.
                 row = say.outdated_issue(name=name, title="", what=change_kind, words="…")
             yield item, f"- {row}"
 

@@ -5,13 +5,13 @@ from itertools import product
 
 from bot.basics.vocabulary import FactId, IssueId, RepoId
 from bot.crews.brief import MAX_FACT_TEXT_LENGTH
-from bot.crews.proposal import MAX_PROPOSED_BODY_LENGTH, ProposedIssue
-from bot.features.agents.proposals.names import list_destination_repos, resolve_item_name, resolve_repository_name
-from bot.features.agents.proposals.repositories import list_given_repositories
-from bot.features.agents.proposals.texts import TEXTS
+from bot.crews.split_draft import MAX_PROPOSED_BODY_LENGTH, ProposedIssue
 from bot.features.agents.split.left_out import render_as_code
 from bot.features.agents.split.without_model.line_sequence import LineGroup, LineSequence
 from bot.features.agents.split.without_model.titles import render_inert_line, render_title
+from bot.features.agents.split_drafts.names import list_destination_repos, resolve_item_name, resolve_repository_name
+from bot.features.agents.split_drafts.repositories import list_given_repositories
+from bot.features.agents.split_drafts.texts import TEXTS
 from bot.github.own.seal import find_seal
 from bot.orchestrator.say.audience import Audience
 from bot.state.visibility import may_readers_know
@@ -28,7 +28,7 @@ from bot.text.sequence.implied_sequence import infer_task_sequence
 from bot.text.templates import Markdown
 from bot.work.listing import build_plan_entry_listing
 
-_MAX_NAMES_PER_REMARK = 10
+_MAX_NAMES_PER_NOTE = 10
 """The most lines or dependencies that one remark names."""
 
 
@@ -204,7 +204,7 @@ class PlanLines:
         rows = [f"- {render_inert_line(line, self._source)}" for line in lines]
         return [f"\n{label}\n\n{rows[0]}" if label else f"\n{rows[0]}", *rows[1:]]
 
-    def list_remarks_on_lines(self, key: str, starts: Sequence[int]) -> Iterator[Markdown]:
+    def list_notes_on_lines(self, key: str, starts: Sequence[int]) -> Iterator[Markdown]:
         """Yield what the approver should know about the lines of the issue ``key``."""
         if phase := next(filter(None, map(self.sequence.missing.get, starts)), None):
             yield self._say.missing_phase(key=key, phase=render_as_code(phase))
@@ -213,7 +213,7 @@ class PlanLines:
         if any(map(self._is_open_question, starts)):
             yield self._say.open_question(key=key)
 
-    def list_remarks_on_plan(self) -> Iterator[Markdown]:
+    def list_notes_on_plan(self) -> Iterator[Markdown]:
         """Yield the remarks on cancelled rows, and on criteria that are all met."""
         dropped = [
             " ".join(cell.words for cell in choose_title_cells(place.cells))
@@ -228,8 +228,8 @@ class PlanLines:
 
 def render_first_names(names: Sequence[str]) -> Markdown:
     """Join the first few ``names`` with commas, and end with "…" if there are more."""
-    shown = [render_as_code(name) for name in names[:_MAX_NAMES_PER_REMARK]]
-    if len(names) > _MAX_NAMES_PER_REMARK:
+    shown = [render_as_code(name) for name in names[:_MAX_NAMES_PER_NOTE]]
+    if len(names) > _MAX_NAMES_PER_NOTE:
         shown.append(Markdown("…"))
     return Markdown(", ").join(shown)
 

@@ -10,11 +10,11 @@ from dataclasses import dataclass, field
 from itertools import pairwise
 
 from bot.basics.vocabulary import IssueId, RepoId
-from bot.features.agents.proposals.facts import SPLIT_ISSUES
-from bot.features.agents.proposals.passages.filed import find_filed_passages
-from bot.features.agents.proposals.passages.whole_plan import WholePlan
 from bot.features.agents.split.open_lines import list_lines_without_work
 from bot.features.agents.split.without_model.plan_lines import PlanLines
+from bot.features.agents.split_drafts.facts import SPLIT_ISSUES
+from bot.features.agents.split_drafts.passages.filed import find_filed_passages
+from bot.features.agents.split_drafts.passages.whole_plan import WholePlan
 from bot.orchestrator.say.audience import Audience
 from bot.text.plan.steps import is_manual_task, is_postponed
 from bot.text.units.sequence import runs_beside
@@ -22,7 +22,7 @@ from bot.text.units.unit import PlanUnits, Unit, UnitKind
 from bot.text.units.wording import asks_for_change, find_named_files, is_only_check, list_created_paths
 from bot.work.listing import build_plan_entry_listing
 
-_MAX_REMARKS_ON_NEW_FILE = 2
+_MAX_NOTES_ON_NEW_FILE = 2
 FilesByRepo = Mapping[RepoId, Collection[str]]
 """The paths on the base branch of each repository whose files are known."""
 
@@ -128,7 +128,7 @@ class ShareFinder:
     def _is_done_part_of_group(self, task: int, unit: Unit, repo: RepoId, files: FilesByRepo) -> bool:
         """Return whether ``task`` creates a file that exists. One that lists the file's contents may ask for more."""
         block = self._layout.block_at.get(task)
-        has_details = block is not None and len(block.below) > _MAX_REMARKS_ON_NEW_FILE
+        has_details = block is not None and len(block.below) > _MAX_NOTES_ON_NEW_FILE
         return unit.kind is UnitKind.GROUP and not has_details and self._do_files_exist([task], repo, files)
 
     def _is_new_prose(self, unit: Unit) -> bool:

@@ -4,7 +4,7 @@ import re
 from dataclasses import dataclass
 from itertools import pairwise
 
-from bot.crews.proposal import MAX_PROPOSED_TITLE_LENGTH
+from bot.crews.split_draft import MAX_PROPOSED_TITLE_LENGTH
 from bot.text.escape import format_inline_code
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.plain import truncate_line

@@ -8,10 +8,7 @@ from functools import cache
 from bot.basics.record import Record
 from bot.basics.vocabulary import FactId, IssueId, RepoId
 from bot.crews.brief import Brief
-from bot.crews.proposal import Passage, ProposedIssue
-from bot.features.agents.proposals.passages.ranges import join_ranges
-from bot.features.agents.proposals.passages.whole_plan import WholePlan, read_whole_plan
-from bot.features.agents.proposals.texts import TEXTS
+from bot.crews.split_draft import Passage, ProposedIssue
 from bot.features.agents.split.left_out import render_as_code
 from bot.features.agents.split.open_lines import map_open_lines_to_starts
 from bot.features.agents.split.verify import MAX_NEEDS_PER_ISSUE
@@ -21,6 +18,9 @@ from bot.features.agents.split.without_model.share_sequence import arrange_share
 from bot.features.agents.split.without_model.shares import FilesByRepo, Share, ShareFinder
 from bot.features.agents.split.without_model.summary import render_attached_parts, render_summary
 from bot.features.agents.split.without_model.titles import append_number, render_title
+from bot.features.agents.split_drafts.passages.ranges import join_ranges
+from bot.features.agents.split_drafts.passages.whole_plan import WholePlan, read_whole_plan
+from bot.features.agents.split_drafts.texts import TEXTS
 from bot.orchestrator.say.audience import Audience
 from bot.state.visibility import may_show_code
 from bot.text.plan.details import SourceExcerpt
@@ -99,13 +99,13 @@ class UnitSplitter:
         needless = [
             share.group for share in shares if share.destination.exists or self._finder.is_leftover_check(share)
         ]
-        remarks = [remark for share in shares for remark in self._explain(keys[share.group], share, files)]
-        remarks += (self._say.mutual_wait(key=keys[group], other=keys[other]) for group, other in cycles)
+        notes = [note for share in shares for note in self._explain(keys[share.group], share, files)]
+        notes += (self._say.mutual_wait(key=keys[group], other=keys[other]) for group, other in cycles)
         if waiting:
-            remarks.append(self._say.waits_for_unticked(names=", ".join(keys[group] for group in waiting)))
+            notes.append(self._say.waits_for_unticked(names=", ".join(keys[group] for group in waiting)))
         return UnitIssues(
             issues=issues,
-            remarks=(*remarks, *self._plan_lines.list_remarks_on_plan()),
+            remarks=(*notes, *self._plan_lines.list_notes_on_plan()),
             held=frozenset(keys[group] for group in (*held, *waiting, *needless)),
             possible_duplicates={
                 keys[share.group]: similar[share.destination.apart]
@@ -135,7 +135,7 @@ class UnitSplitter:
 
     def _explain(self, key: str, share: Share, files: FilesByRepo) -> Iterator[Markdown]:
         """Yield the remarks on one issue, such as why it is not ticked."""
-        yield from self._plan_lines.list_remarks_on_lines(key, self._list_starts(share))
+        yield from self._plan_lines.list_notes_on_lines(key, self._list_starts(share))
         if share.destination.is_postponed:
             yield self._say.postponed_line(key=key)
         if self._finder.is_leftover_check(share):

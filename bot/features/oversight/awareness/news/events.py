@@ -17,11 +17,11 @@ from bot.record.clients import PROFILE_FAULTS
 from bot.state.feature_tables.accounts import get_profile_account
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage, find_merge_request
 from bot.state.feature_tables.pull_tests import get_pull_tests
 from bot.state.feature_tables.pushed_commits import list_commits_pushed_to_pull
 from bot.state.feature_tables.repairs import is_agent_pull
+from bot.state.feature_tables.shared_runs import SHARED_RUN_MEMBERS
 from bot.state.model import State
 from bot.work.stops import has_own_stop
 
@@ -105,11 +105,11 @@ def _convert_need(entry: Entry, work: OpenWork) -> Event | None:
 
 
 def _is_review_coming(plan: IssueId, work: OpenWork) -> bool:
-    """Return whether the joint run of ``plan`` has an open pull request, or an agent at work."""
+    """Return whether the shared run of ``plan`` has an open pull request, or an agent at work."""
     running = {item for item, run in AGENT_RUNS.of(work.state).items() if run.is_running}
     return any(
         item in running or (member.pull is not None and work.audience.is_open(member.pull))
-        for item, member in JOINT_RUN_MEMBERS.of(work.state).items()
+        for item, member in SHARED_RUN_MEMBERS.of(work.state).items()
         if member.plan == plan
     )
 

@@ -22,8 +22,8 @@ from bot.record.payload import Received
 from bot.record.text import Place, make_salted_text
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branch_inspections import is_head_unread
-from bot.state.feature_tables.joint_runs import JOINT_RUNS
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
+from bot.state.feature_tables.shared_runs import SHARED_RUNS
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.model import State
 
@@ -37,7 +37,7 @@ MAX_WAIT_FOR_ROLL_UP = Duration(2 * 60_000)
 def _select_if_agents_were_asked(state: State) -> State | None:
     """Return the state if ecos is an App whose users have ever asked for agents' work, and otherwise None."""
     is_app = state.app is not None and not state.app.as_user
-    return state if is_app and any(table.of(state) for table in (AGENT_RUNS, RUN_REQUESTS, JOINT_RUNS)) else None
+    return state if is_app and any(table.of(state) for table in (AGENT_RUNS, RUN_REQUESTS, SHARED_RUNS)) else None
 
 
 class TurnAnnouncer(FeatureWorker):
@@ -92,13 +92,13 @@ class TurnAnnouncer(FeatureWorker):
                     news[event.item].append(event.entry)
         changes = find_changed_rows(tracker.record, events, {*threads.values()}, state, context.copied_upto)
         undecided = {inbound.item for inbound in context.inbounds.values() if isinstance(inbound, TurnsSeen)}
-        proposals = [
+        drafts = [
             self._encode_row(thread, causes, news[thread], state)
             for thread, causes in changes.items()
             if news[thread] or thread not in undecided  # A parked entry is not repeated.
         ]
-        if proposals:
-            await context.commit(*proposals)
+        if drafts:
+            await context.commit(*drafts)
             await self._wait_for_own_entries()
 
     def _encode_row(self, thread: IssueId, causes: ToldCauses, news: Sequence[Entry], state: State) -> Proposal:

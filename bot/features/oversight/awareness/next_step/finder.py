@@ -29,14 +29,14 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_sequence import is_pull
 from bot.state.feature_tables.landings import LANDINGS
 from bot.state.feature_tables.merges import MergeStage, find_merge_request
+from bot.state.feature_tables.plan_feedback import list_plan_feedback
 from bot.state.feature_tables.repair_causes import find_issue_for_repair, is_repair_given_up, list_repair_causes
 from bot.state.feature_tables.replies import list_standing_replies
-from bot.state.feature_tables.wishes import list_wishes
 from bot.state.model import State
 from bot.work.merged_work import is_work_reverted
 from bot.work.plan import find_remaining_items
+from bot.work.plan_feedback import takes_plan_feedback
 from bot.work.reasons import ReasonKind, WorkStatus
-from bot.work.wishes import takes_wishes
 
 ListTurns = Callable[[IssueId, Collection[IssueId]], Sequence[Turn]]
 """Lists the turns that bear on an item, given its open pull requests."""
@@ -59,7 +59,7 @@ class StepFinder:
         turns = self.stages.turns
         issues = filter(None, (find_issue_for_repair(pull, self.audience.state) for pull in pulls))
         asked = turns.asked_work & {item, *find_remaining_items(item, self.audience.work), *issues}
-        found = [*self.stages.list_proposal_turns(item), *map(turns.find_turn, sorted(asked))]
+        found = [*self.stages.list_draft_turns(item), *map(turns.find_turn, sorted(asked))]
         others = (pull for pull in pulls if all(turn.pull != pull for turn in found))
         return [*dict.fromkeys((*found, *map(turns.find_turn, others)))]
 
@@ -202,7 +202,7 @@ def _judge_pull(
         if finding.kind.weight is Weight.DOUBT and all(is_visible(item, audience) for item in finding.act_on)
     )
     is_still_stopped = (
-        requested and requested.has_stopped and not (requested.is_mended or ends_by_asking_again(requested))
+        requested and requested.has_stopped and not (requested.is_fixed or ends_by_asking_again(requested))
     )
     return PullStanding(
         pull,
@@ -225,5 +225,5 @@ def _iter_repairable_items(
         was_tried = list_standing_replies(pull, state) or is_repair_given_up(pull, state)
         if may_ask_agent(pull, state) and not (is_fault_of_ci or was_tried):
             yield pull
-    if not is_pull(item, audience) and takes_wishes(item, state) and not list_wishes(item, state):
+    if not is_pull(item, audience) and takes_plan_feedback(item, state) and not list_plan_feedback(item, state):
         yield item

@@ -120,7 +120,7 @@ class _StepChooser:
         """Yield the candidates, the most urgent first. The last one always applies."""
         facts = self._facts
         if facts.harmful_merge:
-            yield self._build_step(kind=StepKind.MEND, item=facts.harmful_merge, is_harm=True)
+            yield self._build_step(kind=StepKind.FIX, item=facts.harmful_merge, is_harm=True)
         if facts.requested:
             yield self._follow_request()
         if facts.position and STAGE_BY_CONDITION[facts.position.condition] in (PlanStage.PROPOSED, PlanStage.WORK):
@@ -171,7 +171,7 @@ class _StepChooser:
         waits = {row.pull: row.wait for row in self._facts.pulls if row.wait}
         for turn in self._facts.turns:
             if turn.pull in waits and turn.cause is TurnCause.PIN:
-                return self._build_step(kind=StepKind.MEND, item=turn.pull, turns=(turn,), halt=waits[turn.pull])
+                return self._build_step(kind=StepKind.FIX, item=turn.pull, turns=(turn,), halt=waits[turn.pull])
             if turn.pull in waits and turn.cause in (TurnCause.UNTAKEN_JOB, TurnCause.DROPPED_WORK):
                 return self._unblock(turn, self._facts.turns)
         pull, wait = next(iter(waits.items()))
@@ -220,7 +220,7 @@ class _StepChooser:
         if _is_caused_by_other_pull(stop) and stop.note and (step := self._follow_pulls(stop.note.items)):
             return step
         is_repairable = stop.pull in self._facts.repairable and is_fixable_stop(stop.stage, stop.note)
-        return self._build_step(kind=StepKind.REPAIR if is_repairable else StepKind.MEND, item=stop.pull, halt=stop)
+        return self._build_step(kind=StepKind.REPAIR if is_repairable else StepKind.FIX, item=stop.pull, halt=stop)
 
     def _awaits_merge_of_rival(self, stop: HaltedPull) -> bool:
         """Return whether ``stop`` is a conflict that can be resolved only once another pull request has merged."""
@@ -254,7 +254,7 @@ class _StepChooser:
         if omission is None:
             return None
         others = (omission.pull,) if omission.needs_own_request else omission.waits_for
-        return self._follow_pulls(others) or self._build_step(kind=StepKind.MEND, item=omission.pull, omission=omission)
+        return self._follow_pulls(others) or self._build_step(kind=StepKind.FIX, item=omission.pull, omission=omission)
 
     def _follow_pulls(self, pulls: Sequence[IssueId]) -> NextStep | None:
         steps = filter(None, map(self._find_other_step, pulls))

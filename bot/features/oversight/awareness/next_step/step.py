@@ -15,12 +15,12 @@ class StepKind(StrEnum):
     """What a person does next. The values are public."""
 
     APPROVE = "approve"
-    """Read a proposal of issues, and approve or reject it."""
+    """Read a draft of issues, and approve or reject it."""
     UNBLOCK = "unblock"
     """Do what the step's turn says, such as answering a question or starting a runner."""
     REPAIR = "repair"
     """Ask for a repair by an agent."""
-    MEND = "mend"
+    FIX = "mend"
     """Remove by hand what stops a merge, or what a merge has broken."""
     MERGE = "merge"
     """Review the work, and ask for its merge."""
@@ -104,7 +104,7 @@ def find_step_page(step: NextStep, audience: Audience) -> str:
             return build_path("review", step.scope)
         case StepKind.UNBLOCK:
             return f"{build_path('masters', step.scope)}#needs" if step.scope in audience.work.masters else "/"
-        case StepKind.REPAIR | StepKind.MEND | StepKind.MERGE:
+        case StepKind.REPAIR | StepKind.FIX | StepKind.MERGE:
             return build_path("review", step.scope)
         case StepKind.CLOSE:
             return build_path("merge", step.scope)

@@ -96,7 +96,7 @@ def render_step(
     render_command = partial(_render_command, audience=audience, language=language, format_command=format_command)
     doubt = step.doubt
     requested = step.merge.requested
-    # A wish for a plan needs words, and so does a doubt that names no fault.
+    # Feedback for a plan needs words, and so does a doubt that names no fault.
     needs_words = step.kind is StepKind.MERGE or (doubt is not None and doubt.issue is None)
     repaired = doubt.act_on[0] if doubt else step.item
     return TEXTS[language].step(
@@ -199,7 +199,7 @@ def explain_obstacle(step: NextStep, audience: Audience, language: Language) -> 
 def _is_halt_the_step(step: NextStep) -> bool:
     """Return whether no new request follows ``step``: one is under way, or the person must merge on GitHub."""
     note = step.halt.note if step.halt else None
-    return step.kind is StepKind.MEND and bool(step.merge.requested or (note and note.github_only))
+    return step.kind is StepKind.FIX and bool(step.merge.requested or (note and note.github_only))
 
 
 def _explain_wait(step: NextStep, audience: Audience, language: Language) -> Markdown | None:
@@ -242,7 +242,7 @@ def _format_plan_command(pull: IssueId, audience: Audience) -> str:
 
 
 def _name_flaw(stop: HaltedPull, audience: Audience, language: Language) -> Markdown:
-    """Name what a repair would mend. The words of the halt itself have further advice, which the step replaces."""
+    """Name what a repair would fix. The words of the halt itself have further advice, which the step replaces."""
     texts = TEXTS[language]
     if stop.note is None or stop.stage is MergeStage.CONFLICT:
         return texts.has_conflict()

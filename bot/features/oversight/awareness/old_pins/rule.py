@@ -6,7 +6,7 @@ from bot.basics.vocabulary import IssueId, Language, RepoId
 from bot.features.oversight.awareness.old_pins.facts import PINS_MOVED_LATER
 from bot.features.oversight.awareness.open_work import OpenWork
 from bot.features.oversight.awareness.signal import AwarenessRuleId, AwarenessSignal
-from bot.features.pulls.merging.pins.rehearsal_texts import PinReader
+from bot.features.pulls.merging.pins.pin_test_install_texts import PinReader
 from bot.orchestrator.say.audience import Audience
 from bot.record.pins import KeptPin
 from bot.state.feature_tables.pull_tests import PULL_TESTS, find_pin_result

@@ -8,7 +8,7 @@ from bot.features.agents.runs.turn import Mover, Turn, TurnCause
 from bot.features.agents.runs.turns.finder import TurnFinder
 from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.agents.runs.turns.progress import can_merge_go_on
-from bot.features.oversight.awareness.proposals import find_proposals
+from bot.features.oversight.awareness.drafts import find_drafts
 from bot.features.oversight.awareness.stage.position import PlanCondition, PlanPosition, StageCounts
 from bot.features.plans.drafts.table import OPEN_DRAFTS, list_open_drafts
 from bot.features.pulls.merging.observed.dropped_work import list_dropped_issues
@@ -17,10 +17,10 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.batches import find_accepted_no_change
-from bot.state.feature_tables.joint_runs import JOINT_RUNS
 from bot.state.feature_tables.landings import LANDINGS
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage, find_merge_request
 from bot.state.feature_tables.repairs import is_agent_pull
+from bot.state.feature_tables.shared_runs import SHARED_RUNS
 from bot.work.endings import is_done
 from bot.work.landings import has_harmful_landing
 from bot.work.manual_steps import is_manual_step
@@ -66,10 +66,10 @@ class StageFinder:
         if is_open and plan in self.turns.items_being_filed:
             return PlanPosition(PlanCondition.FILING, StageCounts())
         if is_work_reverted(plan, self._work):
-            proposal = self._find_proposal_position(plan, StageCounts()) if is_open else None
-            return proposal or PlanPosition(PlanCondition.REVERTED, StageCounts())
+            draft = self._find_draft_position(plan, StageCounts()) if is_open else None
+            return draft or PlanPosition(PlanCondition.REVERTED, StageCounts())
         if not compute_progress(plan, self._work).items:
-            return self._find_proposal_position(plan, StageCounts()) if is_open else None
+            return self._find_draft_position(plan, StageCounts()) if is_open else None
         if is_open and plan not in self.turns.asked_work:
             return None
         issues = self._list_issues(plan)
@@ -82,9 +82,9 @@ class StageFinder:
         counts = self._count_issues(plan, issues, turns)
         return self._find_open_position(plan, unmerged, counts) if counts.total else None
 
-    def list_proposal_turns(self, plan: IssueId) -> list[Turn]:
+    def list_draft_turns(self, plan: IssueId) -> list[Turn]:
         """List the turn at ``plan`` itself, if further issues await an approval."""
-        position = self._find_proposal_position(plan, StageCounts()) if self._work.is_open(plan) else None
+        position = self._find_draft_position(plan, StageCounts()) if self._work.is_open(plan) else None
         return [Turn(plan, TurnCause.PROPOSAL)] if position and position.proposal else []
 
     def _list_turns(self, plan: IssueId) -> list[Turn]:
@@ -108,8 +108,8 @@ class StageFinder:
 
     def _is_given_to_agents(self, plan: IssueId, issues: Collection[IssueId], turns: Iterable[Turn]) -> bool:
         """Return whether an agent has or will have a part in ``plan``. A runner looks at people's plans too."""
-        joint_run = JOINT_RUNS.of(self._state).get(plan)
-        if (joint_run and not joint_run.is_ended) or any(map(self._has_attempts, issues)):
+        shared_run = SHARED_RUNS.of(self._state).get(plan)
+        if (shared_run and not shared_run.is_ended) or any(map(self._has_attempts, issues)):
             return True
         return any(
             is_agent_pull(turn.pull, self._state) if turn.pull else turn.cause not in _CAUSES_WITHOUT_AGENT
@@ -163,16 +163,16 @@ class StageFinder:
         return PlanPosition(condition, counts)
 
     def _find_open_position(self, plan: IssueId, turns: Collection[Turn], counts: StageCounts) -> PlanPosition | None:
-        proposal = self._find_proposal_position(plan, counts)
+        draft = self._find_draft_position(plan, counts)
         if counts.done == counts.total:
-            return proposal or self._find_unmerged_position(plan, counts) or self._build_merged_position(plan, counts)
+            return draft or self._find_unmerged_position(plan, counts) or self._build_merged_position(plan, counts)
         contained = find_contained_work(plan, self._work)
         own_pulls = {turn.pull for turn in turns if turn.pull and turn.item in contained}
         merge = self._find_merge_position(own_pulls, counts)
         if merge and merge.condition is not PlanCondition.MERGE_STOPPED:
             return merge
         if awaited := self._find_awaited_item(contained, turns):
-            return proposal or PlanPosition(PlanCondition.AFTER_OTHER_WORK, counts, awaited=awaited)
+            return draft or PlanPosition(PlanCondition.AFTER_OTHER_WORK, counts, awaited=awaited)
         movers = {turn.mover for turn in turns if not counts.ready or self.turns.puts_off_review(turn)}
         if movers & {Mover.AGENT, Mover.RUNNER}:
             return PlanPosition(PlanCondition.AT_WORK, counts)
@@ -185,7 +185,7 @@ class StageFinder:
         is_repair_held = any(turn.pull in own_pulls and not _is_handed_in(turn) and turn.profile for turn in turns)
         if counts.ready and not is_repair_held and plan not in self.turns.growing_plans:
             return PlanPosition(PlanCondition.REVIEW, counts)
-        return proposal or PlanPosition(PlanCondition.STANDS_STILL, counts)
+        return draft or PlanPosition(PlanCondition.STANDS_STILL, counts)
 
     def _find_unmerged_position(self, plan: IssueId, counts: StageCounts) -> PlanPosition | None:
         """Return the position of a plan whose issues are all closed, if a pull request for them is still to merge."""
@@ -217,7 +217,7 @@ class StageFinder:
             if (found := find_merge_request(pull, self._state)) is None:
                 continue
             request, requested = found
-            if requested.is_mended:
+            if requested.is_fixed:
                 continue
             if requested.stage is MergeStage.NEW_COMMIT:
                 condition = PlanCondition.REVIEW
@@ -237,13 +237,13 @@ class StageFinder:
             return running
         return by_condition.get(PlanCondition.MERGE_STOPPED)
 
-    def _find_proposal_position(self, plan: IssueId, counts: StageCounts) -> PlanPosition | None:
+    def _find_draft_position(self, plan: IssueId, counts: StageCounts) -> PlanPosition | None:
         splits = [*list_open_drafts(plan, self._state, DraftPurpose.SPLIT)]
         if not splits:
             return None
         if any(OPEN_DRAFTS.of(self._state)[name].comment is None for name in splits):
             return PlanPosition(PlanCondition.PLANNING, counts)
-        for name, _ in find_proposals(self.audience, {plan}):
+        for name, _ in find_drafts(self.audience, {plan}):
             if name in splits:
                 return PlanPosition(PlanCondition.PROPOSED, counts, proposal=name)
         return None

@@ -69,7 +69,7 @@ class BaseTestJobs(JobKind[BaseTestResult]):
     def start_test(self, wanted: BaseState, repo: RepoId, agent: str) -> None:
         """Have a runner of ``agent`` test a base, unless the same test runs, or could be compared in each command.
 
-        Any other is tried again, since the person may have mended the machine. Its result stays known meanwhile.
+        Any other is tried again, since the person may have fixed the machine. Its result stays known meanwhile.
         """
         test = BaseTest(wanted.test.profile, wanted.test.repository, wanted.test.branch)
         subject = _name_test(test.profile, test.repository)

@@ -4,8 +4,8 @@ from collections.abc import Iterator
 
 from bot.api.caller import Caller
 from bot.basics.vocabulary import IssueId
-from bot.features.agents.proposals.comment import parse_dependencies, parse_proposal
-from bot.features.agents.proposals.inheritance import inherit_needs
+from bot.features.agents.split_drafts.comment import parse_dependencies, parse_split_draft
+from bot.features.agents.split_drafts.inheritance import inherit_needs
 from bot.features.oversight.preflight.tools.repositories import list_proposals
 from bot.runner_api.preflight.report import PreflightObstacle, Problem
 from bot.work.graph import find_reachable
@@ -22,7 +22,7 @@ def map_steps_between(proposal: str) -> dict[str, list[str]]:
 
     A step that follows no work can be done before the night. Of several steps in a row, only the first is named.
     """
-    read = parse_proposal(proposal)
+    read = parse_split_draft(proposal)
     needs = inherit_needs({issue.key: issue.needs for issue in read.issues}, read.unticked_needs)
     for dependency in parse_dependencies(proposal):
         if dependency.ticked and dependency.waits_for_proposed_issue:

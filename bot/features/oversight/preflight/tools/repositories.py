@@ -8,10 +8,10 @@ from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import IssueId, RepoId, RepoName
 from bot.config.values import quote_for_error
 from bot.features.agents.batches.approval import resolve_source
-from bot.features.agents.batches.changes import LOOK_STEP, changes_only_documents
+from bot.features.agents.batches.changes import PREVIEW_STEP, changes_only_documents
 from bot.features.agents.claims.barriers import list_agent_issues
-from bot.features.agents.proposals.comment import parse_proposal
-from bot.features.agents.proposals.names import resolve_repository_field
+from bot.features.agents.split_drafts.comment import parse_split_draft
+from bot.features.agents.split_drafts.names import resolve_repository_field
 from bot.features.plans.drafts.table import OPEN_DRAFTS, Draft
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftPurpose
@@ -93,8 +93,8 @@ def _list_proposed_issues(caller: Caller, plan: IssueId | None) -> Iterator[_Pro
         if (home := state.repositories.get(draft.item.repo)) is None:
             continue
         audience = Audience(state, caller.ports.history.get_text, "", home.snapshot)
-        look = caller.get_stored_text(dict(draft.steps).get(LOOK_STEP)) or ""
-        for issue in parse_proposal(caller.get_stored_text(draft.body) or "").issues:
+        look = caller.get_stored_text(dict(draft.steps).get(PREVIEW_STEP)) or ""
+        for issue in parse_split_draft(caller.get_stored_text(draft.body) or "").issues:
             if issue.is_manual:
                 continue
             script = issue.profile if AGENT_NAME_PATTERN.fullmatch(issue.profile) else ""

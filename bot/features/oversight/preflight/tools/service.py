@@ -11,14 +11,14 @@ from bot.api.caller import Caller
 from bot.basics.errors import Outage
 from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, RepoId
-from bot.config.variables import PRACTICE_COMMAND
+from bot.config.variables import SANDBOX_COMMAND
 from bot.features.agents.runs.service.handlers import RunService
 from bot.features.oversight.preflight.branch_rules import check_branch_rules
 from bot.features.oversight.preflight.tools.base_tests import BaseTestJobs
 from bot.features.oversight.preflight.tools.machine_checks import MachineChecks
 from bot.features.oversight.preflight.tools.manual_steps import check_steps_between
 from bot.features.oversight.preflight.tools.needed_rights import drop_unneeded_rights
-from bot.features.oversight.preflight.tools.outside_users import check_outside_users
+from bot.features.oversight.preflight.tools.outside_dependents import check_outside_dependents
 from bot.features.oversight.preflight.tools.repositories import (
     find_plan_scripts,
     list_document_repositories,
@@ -163,7 +163,7 @@ class PreflightService:
             *_check_adoption(repos, state),
             *(check_steps_between(caller, plan) if plan else ()),
             # A script's change seldom reaches a library's users. If it can, the review names them.
-            *(check_outside_users(caller, repos, plan) if plan and needs_agent else ()),
+            *(check_outside_dependents(caller, repos, plan) if plan and needs_agent else ()),
             *of_machine.findings,
         )
         return replace(
@@ -232,7 +232,7 @@ def _check_agents(
         yield PreflightObstacle(Problem.OTHER_VERSION)
         return
     if not connected:
-        yield PreflightObstacle(Problem.NO_AGENT, detail=PRACTICE_COMMAND if caller.state.is_practice else "")
+        yield PreflightObstacle(Problem.NO_AGENT, detail=SANDBOX_COMMAND if caller.state.is_practice else "")
         return
     state = caller.state
     allowed = set[RepoId]()

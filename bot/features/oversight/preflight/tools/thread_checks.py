@@ -5,9 +5,9 @@ from copy import replace
 from bot.api.caller import Caller, build_caller
 from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId
-from bot.features.oversight.preflight.in_proposal.worker import CheckConditions
+from bot.features.oversight.preflight.in_draft.worker import CheckConditions
 from bot.features.oversight.preflight.tools.manual_steps import check_steps_between
-from bot.features.oversight.preflight.tools.outside_users import map_outside_users
+from bot.features.oversight.preflight.tools.outside_dependents import map_outside_dependents
 from bot.features.oversight.preflight.tools.repositories import list_work_repositories
 from bot.features.oversight.preflight.tools.service import PreflightService
 from bot.messaging.access import RepositoryAccess
@@ -18,7 +18,7 @@ from bot.state.visibility import may_show_code
 
 
 class ThreadChecks(Record):
-    """Implements ``ProposalChecker``."""
+    """Implements ``DraftChecker``."""
 
     service: PreflightService
     access: RepositoryAccess
@@ -28,9 +28,11 @@ class ThreadChecks(Record):
         reader = await self._build_reader(plan)
         profiles = frozenset(self.service.find_connected_profiles(reader, plan, is_new_issue=False))
         repos = list_work_repositories(reader, plan)
-        named_users = {user for users in map_outside_users(reader, repos, plan).values() for user in users}
+        named_dependents = {
+            dependent for dependents in map_outside_dependents(reader, repos, plan).values() for dependent in dependents
+        }
         return CheckConditions(
-            repos=(*repos, *sorted(named_users)),
+            repos=(*repos, *sorted(named_dependents)),
             profiles=profiles,
             job_takers=profiles.intersection(taker.agent for taker in self.ports.job_board.takers),
             steps_between=tuple(check_steps_between(reader, plan)),

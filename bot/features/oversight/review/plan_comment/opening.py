@@ -31,7 +31,7 @@ from bot.features.pulls.merging.replies import MergeAccepted, foresee_halts, ren
 from bot.features.pulls.merging.request.selection import find_open_pulls
 from bot.features.pulls.merging.texts import TEXTS as MERGE_TEXTS
 from bot.features.pulls.merging.texts import describe_harm, describe_stage
-from bot.features.pulls.merging.thread_lists import render_remarks_once
+from bot.features.pulls.merging.thread_lists import render_details_once
 from bot.findings.kinds import FindingKind, Verdict, Weight
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import render_item_names
@@ -144,7 +144,7 @@ def _render_merges(plan: IssueId, position: PlanPosition, audience: Audience) ->
     requested = [requested_pull for requested_pull in current if is_visible(requested_pull.pull, audience)]
     words = {pull: describe_harm(pull, audience, language) for pull, _ in find_harmful_landings(audience, {plan})}
     words |= {requested_pull.pull: describe_stage(requested_pull, audience, language) for requested_pull in requested}
-    rows = render_remarks_once([(pull, stage) for pull, stage in words.items() if stage], audience)
+    rows = render_details_once([(pull, stage) for pull, stage in words.items() if stage], audience)
     return render_list(
         TEXTS[language].merges(condition=position.condition.value), rows, audience, MAX_LONG_SECTION_CHARS
     )

@@ -11,7 +11,7 @@ from bot.features.oversight.review.data import NamedItem, Review
 from bot.features.oversight.review.section_rows import Quote, Row
 from bot.features.oversight.review.sections import Section, SectionKind, list_sections
 from bot.features.pulls.merging.request.selection import find_open_pulls
-from bot.findings.markdown import render_reasons, render_remarks
+from bot.findings.markdown import render_details, render_reasons
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import render_item_names, take_rows_that_fit
 from bot.state.feature_tables.repairs import is_persons_pull
@@ -119,7 +119,7 @@ class _SectionRenderer:
             head,
             f"- {self._say.see_pull()}" if row.is_withheld and is_in_pull else "",
             render_reasons(row.reasons, self._language, room_for_reasons) if room_for_reasons > 0 else "",
-            render_remarks(row.details, self._language, MAX_REASON_CHARS),
+            render_details(row.details, self._language, MAX_REASON_CHARS),
             # Without an empty line, a speaker would continue the quotation above.
             "\n\n".join(map(self._render_quote, row.quotes)),
             f"\n{self._say.sentence(words=row.advice)}" if row.advice else "",

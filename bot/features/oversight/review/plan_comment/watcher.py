@@ -36,8 +36,8 @@ from bot.record.inbound import CommentDeleted, CommentWritten, Inbound
 from bot.record.payload import Decided, Done, Received
 from bot.record.text import TextLookup
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.joint_runs import JOINT_RUNS
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
+from bot.state.feature_tables.shared_runs import SHARED_RUNS
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
@@ -96,7 +96,7 @@ class OutlookWatcher(FeatureWorker):
                     postpone_roll_up(plan, self._context)
 
     def on_receipt(self, done: Done) -> None:
-        """Look again, since a write can pass the turn to a person, as that of a proposal does."""
+        """Look again, since a write can pass the turn to a person, as that of a draft does."""
         if not done.cause.startswith(CAUSE_PREFIX):
             self._note_news()
 
@@ -204,7 +204,7 @@ def _is_catching_up(state: State) -> bool:
 
 
 def _may_have_agents(state: State) -> bool:
-    tables = (AGENT_RUNS.of(state), JOINT_RUNS.of(state), RUN_REQUESTS.of(state), PLAN_OUTLOOKS.of(state))
+    tables = (AGENT_RUNS.of(state), SHARED_RUNS.of(state), RUN_REQUESTS.of(state), PLAN_OUTLOOKS.of(state))
     return bool(any(tables) or state.policy.agent_rules.runner_label) and not is_standing_back(state)
 
 

@@ -1,6 +1,6 @@
 """Watches linked master issues, and reports when one has changed since the last update that was proposed.
 
-It compares at fixed clock times. So a busy log costs one comparison per interval, and the time of a proposal reveals
+It compares at fixed clock times. So a busy log costs one comparison per interval, and the time of a draft reveals
 nothing about hidden items. Both sides of the comparison are in the state, so the next leader finds the same.
 """
 
@@ -82,7 +82,7 @@ class MasterWatcher(FeatureWorker):
         return Instant((self._context.now // interval + 1) * interval)
 
     async def _report_stable_changes(self) -> None:
-        """Report each change once two comparisons agree, so that a burst of changes leads to one proposal."""
+        """Report each change once two comparisons agree, so that a burst of changes leads to one draft."""
         self._compared_versions = self._context.state.versions
         deferred = self._deferred_reports
         self._deferred_reports = {}

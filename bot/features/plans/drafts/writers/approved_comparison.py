@@ -27,7 +27,7 @@ from bot.text.plan.reader import FINISHED_MARK
 
 @dataclass(frozen=True, slots=True)
 class ApprovedComparison:
-    """What the approval of a comparison takes from the text that its proposal shows."""
+    """What the approval of a comparison takes from the text that its draft shows."""
 
     section: str
     """The text for the description, which has no list of new links."""

@@ -17,9 +17,9 @@ from bot.crews.coding_agent import CORRECTABLE_FAULTS
 from bot.crews.due_steps import build_crew_result
 from bot.crews.matching import match_by_similar_words
 from bot.crews.port import CrewRequest, Finished, Reservation, Step
-from bot.crews.proposal import LookupQuestion
 from bot.crews.run_budget import add_budget_advice
 from bot.crews.sentences import check_crew_result
+from bot.crews.split_draft import LookupQuestion
 from bot.features.plans.drafts.by_agent.choice import choose_drafting_profile, has_lacked_model
 from bot.features.plans.drafts.by_agent.drafting import AgentDrafting
 from bot.features.plans.drafts.details import Cited

@@ -7,8 +7,8 @@ to the command.
 from functools import partial
 
 from bot.basics.vocabulary import CommentId, IssueRef
+from bot.features.plans.drafts.comment_closing import is_asking_for_approval
 from bot.features.plans.drafts.inbounds import DraftReport
-from bot.features.plans.drafts.proposal_closing import is_asking_for_approval
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.github import changes, listing, reader
 from bot.github.own.attribution import OTHER_ECOS_ACCOUNT
@@ -32,7 +32,7 @@ class AnsweredBefore(FeatureDetail):
 
     comment: CommentId
     is_open: bool
-    """Whether the comment is a proposal of this ecos that nobody has approved or rejected yet."""
+    """Whether the comment is a draft of this ecos that nobody has approved or rejected yet."""
     edited: bool
 
 

@@ -5,7 +5,7 @@ from copy import replace
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import DraftId, IssueId, Visibility
-from bot.features.plans.drafts.proposal_check import fetch_current_section_text, is_same_text
+from bot.features.plans.drafts.comment_check import fetch_current_section_text, is_same_text
 from bot.features.plans.drafts.research.bibliography import Bibliography, build_bibliography
 from bot.features.plans.drafts.stamps import compute_item_stamp, has_cited_item_changed
 from bot.features.plans.drafts.table import OPEN_DRAFTS, SECTION_TABLES, Draft, list_open_drafts

@@ -33,7 +33,7 @@ STATUS_SEQUENCE = (
 MAX_SECTION_CHARS = 50_000
 """The most code points of all rows, which leaves space for people's text within GitHub's 65,536."""
 MAX_UNFOLDED_WORDS = 245
-"""The most words outside of folds and of the list of new links. The proposal adds about 50 on how to approve it."""
+"""The most words outside of folds and of the list of new links. The draft adds about 50 on how to approve it."""
 
 
 def render_comparison_section(

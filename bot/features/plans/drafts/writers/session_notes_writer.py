@@ -6,9 +6,9 @@ from itertools import count
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import DraftId, TextId
+from bot.features.plans.drafts.comment_check import fetch_current_section_text
 from bot.features.plans.drafts.details import QuotedSession
 from bot.features.plans.drafts.inbounds import NotesRead
-from bot.features.plans.drafts.proposal_check import fetch_current_section_text
 from bot.features.plans.drafts.table import SECTION_TABLES, Draft
 from bot.features.plans.drafts.texts import TEXTS
 from bot.features.plans.drafts.writers.draft_writer import DraftWriter

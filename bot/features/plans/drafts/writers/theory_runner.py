@@ -11,9 +11,9 @@ from bot.crews.brief import Brief, drop_unpaired_finds
 from bot.crews.item_results import Found, PlanItemStatus
 from bot.crews.port import Finished
 from bot.crews.search_words import SEARCH_WORDS_STEP, parse_search_words
+from bot.features.plans.drafts.comment_check import fetch_current_section_text
 from bot.features.plans.drafts.details import Cited
 from bot.features.plans.drafts.inbounds import COMPARISON_STEP, SEARCH_BRIEF_STEP, make_step_cause
-from bot.features.plans.drafts.proposal_check import fetch_current_section_text
 from bot.features.plans.drafts.stamps import stamp_items
 from bot.features.plans.drafts.table import LINK_THEORY_SECTIONS, ApprovedSection, Draft
 from bot.features.plans.drafts.writers.briefing import MAX_PASSAGES, build_search_brief, read_passages_of_item

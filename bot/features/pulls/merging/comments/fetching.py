@@ -5,7 +5,7 @@ from datetime import UTC, datetime
 from functools import partial
 
 from bot.api.comments import get_comment_id, has_words_of_person, is_by_person
-from bot.api.remarks import find_addressee, list_unrecorded_remarks
+from bot.api.feedback import find_addressee, list_unrecorded_feedback
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import IssueId, IssueRef, RepoId
 from bot.features.pulls.merging.comments.rule import ThreadComment, ThreadKind
@@ -90,8 +90,8 @@ class ThreadFetcher:
 def _read_comments(
     texts: Iterable[Comment | Review], thread: Thread, state: State, get_text: TextLookup
 ) -> list[ThreadComment]:
-    # On a plan, the words of a command are a wish, which has its own record.
-    counts_remarks = bool(thread.recipients) and thread.kind is not ThreadKind.PLAN
+    # On a plan, the words of a command are feedback, which has its own record.
+    counts_feedback = bool(thread.recipients) and thread.kind is not ThreadKind.PLAN
     comments = []
     for text in texts:
         written_at = text.submitted_at if isinstance(text, Review) else text.updated_at
@@ -99,12 +99,12 @@ def _read_comments(
             continue
         body = text.body or ""
         has_own_words = has_words_of_person(
-            body, thread.item, state, counts_remarks=counts_remarks, counts_thanks=False
+            body, thread.item, state, counts_feedback=counts_feedback, counts_thanks=False
         )
         addressees = [
             addressee
             for addressee in _list_addressees_without_request(text, thread.item, state, get_text)
-            # No agent could answer a remark on work that is not an agent's.
+            # No agent could answer feedback on work that is not an agent's.
             if thread.recipients or addressee != thread.item
         ]
         comment = ThreadComment(
@@ -134,7 +134,9 @@ def _list_addressees_without_request(
     has_made_requests = is_unedited and have_commands_run(origin, state) and not get_recorded_mistakes(origin, state)
     if has_made_requests or not is_by_person(body):
         return []
-    return [find_addressee(remark, thread, state) for remark in list_unrecorded_remarks(body, thread, state, get_text)]
+    return [
+        find_addressee(feedback, thread, state) for feedback in list_unrecorded_feedback(body, thread, state, get_text)
+    ]
 
 
 def _get_review_id(text: Comment | Review) -> int | None:

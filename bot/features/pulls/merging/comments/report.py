@@ -4,7 +4,7 @@ import re
 from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
-from bot.api.remarks import is_addressed
+from bot.api.feedback import is_addressed
 from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId, Index, Instant, IssueId, Relation, RepoId
 from bot.features.pulls.merging.comments.fetching import ThreadFetcher
@@ -19,10 +19,10 @@ from bot.features.pulls.merging.comments.threads import Thread, list_threads
 from bot.features.pulls.merging.remote.remote_repository import find_remote_repository
 from bot.github.shared_reads import SharedReads
 from bot.orchestrator.say.audience import Audience
-from bot.record.clients import REMARK_REASONS
+from bot.record.clients import FEEDBACK_REASONS
 from bot.record.link import Origin
 from bot.state.feature_tables.comment_receipts import map_delivered_versions
-from bot.state.feature_tables.repair_causes import list_open_repair_requests, takes_remarks
+from bot.state.feature_tables.repair_causes import list_open_repair_requests, takes_feedback
 from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.model import State
 from bot.text.hidden_text import strip_hidden_text
@@ -125,10 +125,10 @@ class _Wait(NamedTuple):
 
 def _list_waits(comment: ThreadComment, thread: Thread, state: State) -> Iterator[_Wait]:
     """Yield what is unanswered of ``comment``: its words for the thread, and its remarks that have made no request."""
-    pull_address = [thread.item] if thread.kind is ThreadKind.PULL and takes_remarks(thread.item, state) else []
+    pull_address = [thread.item] if thread.kind is ThreadKind.PULL and takes_feedback(thread.item, state) else []
     if _is_pull_without_runner(thread):
         requests = list_open_repair_requests(thread.item, state)
-        yield _Wait(any(request.flaw in REMARK_REASONS for request in requests), pull_address)
+        yield _Wait(any(request.flaw in FEEDBACK_REASONS for request in requests), pull_address)
         return
     if comment.is_for_thread and (missed := list_missed_recipients(comment, thread.kind, thread.recipients)):
         wait = _wait_for_any(missed, comment)

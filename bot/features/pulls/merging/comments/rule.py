@@ -34,7 +34,7 @@ class ThreadComment(Record):
     is_for_thread: bool = True
     """Whether some of its words are for all agents that read its thread."""
     addressees: tuple[IssueId | None, ...] = ()
-    """The other items for which it has a remark without a request. None is an item of an unknown repository."""
+    """The other items for which it has feedback without a request. None is an item of an unknown repository."""
 
     @property
     def version(self) -> str:

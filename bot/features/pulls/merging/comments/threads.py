@@ -6,11 +6,11 @@ from bot.features.pulls.merging.comments.rule import Recipient, ThreadKind
 from bot.features.pulls.merging.request.dependencies import list_issues_of_pull
 from bot.features.pulls.merging.request.selection import find_open_pulls, find_parts
 from bot.orchestrator.say.audience import Audience
-from bot.record.clients import REMARK_REASONS, AgentAttemptEnding
+from bot.record.clients import FEEDBACK_REASONS, AgentAttemptEnding
 from bot.state.feature_tables.attempts import AGENT_RUNS, find_intervention_reason
 from bot.state.feature_tables.comment_receipts import list_handed_versions, map_delivered_versions
 from bot.state.feature_tables.holds import find_open_question
-from bot.state.feature_tables.repair_causes import find_issue_for_repair, list_open_repair_requests, takes_remarks
+from bot.state.feature_tables.repair_causes import find_issue_for_repair, list_open_repair_requests, takes_feedback
 from bot.state.feature_tables.repairs import get_repair_state
 from bot.state.model import State
 from bot.work.surrounding_plans import list_nearest_plans
@@ -36,7 +36,7 @@ def list_threads(item: IssueId, audience: Audience) -> list[Thread]:
         recipients = {
             issue: _describe_recipient(issue, issue if issue.repo == pull.repo else pull, state, pull)
             for issue in sorted(list_issues_of_pull(pull, state))
-            if _has_run(issue, state) and audience.is_open(issue) and takes_remarks(pull, state)
+            if _has_run(issue, state) and audience.is_open(issue) and takes_feedback(pull, state)
         }
         waiting |= recipients
         threads.append(Thread(pull, ThreadKind.PULL, tuple(recipients.values())))
@@ -76,7 +76,7 @@ def _describe_recipient(
         delivered_on_request=frozenset(
             version
             for version, attempts in delivered.items()
-            if any(not REMARK_REASONS.isdisjoint(attempt.repairs) for attempt in attempts)
+            if any(not FEEDBACK_REASONS.isdisjoint(attempt.repairs) for attempt in attempts)
         ),
         in_hand=frozenset(_list_versions_in_hand(issue, state) if run.is_running else ()),
         is_repair_due=pull is not None and _is_repair_due(issue, pull, state),
@@ -85,7 +85,7 @@ def _describe_recipient(
 
 def _list_versions_in_hand(issue: IssueId, state: State) -> tuple[str, ...]:
     attempt = AGENT_RUNS.of(state)[issue].attempts[-1]
-    may_skip_agent = attempt.repairs and REMARK_REASONS.isdisjoint(attempt.repairs)
+    may_skip_agent = attempt.repairs and FEEDBACK_REASONS.isdisjoint(attempt.repairs)
     return () if may_skip_agent else list_handed_versions(issue, attempt.token, state)
 
 
@@ -97,5 +97,5 @@ def _is_repair_due(issue: IssueId, pull: IssueId, state: State) -> bool:
     return any(
         (request.issue or find_issue_for_repair(pull, state)) == issue
         for request in list_open_repair_requests(pull, state)
-        if request.flaw in REMARK_REASONS and request.key not in begun
+        if request.flaw in FEEDBACK_REASONS and request.key not in begun
     )

@@ -7,9 +7,9 @@ from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
 from bot.features.pulls.merging.findings.warnings import WordedWarning, word_warnings
 from bot.features.pulls.merging.texts import TEXTS
-from bot.features.pulls.merging.thread_lists import render_remarks_once, render_titled_list
+from bot.features.pulls.merging.thread_lists import render_details_once, render_titled_list
 from bot.findings.finding import Finding
-from bot.findings.markdown import render_remarks
+from bot.findings.markdown import render_details
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import MAX_LIST_ROWS
 from bot.text.escape import quote_as_code
@@ -35,7 +35,7 @@ def render_warnings(
     room = min(MAX_TOTAL_EVIDENCE_CHARS // max(evidence_count, 1), MAX_EVIDENCE_CHARS)
     rests = {row: row.words + _render_evidence(row, room, audience) for row in worded}
     of_items = dict.fromkeys((row.item, rest) for row, rest in rests.items() if not row.anchor)
-    rows = render_remarks_once(of_items, audience)
+    rows = render_details_once(of_items, audience)
     rows += (f"{audience.render_item_link(row.item, row.anchor)} {rest}" for row, rest in rests.items() if row.anchor)
     return render_titled_list(TEXTS[audience.language].warnings(), rows, audience, in_full=in_full)
 
@@ -47,7 +47,7 @@ def _shorten_for_review(warning: WordedWarning, plan: IssueId) -> WordedWarning:
 
 def _render_evidence(warning: WordedWarning, length: int, audience: Audience) -> str:
     if warning.anchor:  # A person recognises their own comment best if no character of it is replaced.
-        return "".join(f"\n  > {quote_as_code(remark.quote, MAX_QUOTE_CHARS)}" for remark in warning.details)
-    details = (replace(remark, quote=truncate_line(remark.quote, MAX_QUOTE_CHARS)) for remark in warning.details)
-    evidence = render_remarks(details, audience.language, length)
+        return "".join(f"\n  > {quote_as_code(detail.quote, MAX_QUOTE_CHARS)}" for detail in warning.details)
+    details = (replace(detail, quote=truncate_line(detail.quote, MAX_QUOTE_CHARS)) for detail in warning.details)
+    evidence = render_details(details, audience.language, length)
     return f"\n{indent(evidence, '  ')}" if evidence else ""

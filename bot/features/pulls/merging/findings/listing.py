@@ -4,13 +4,13 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from bot.basics.record import Record
 from bot.basics.vocabulary import ChangeReach, IssueId, RepoId
-from bot.features.pulls.merging.comments.answers import list_answered_remarks
+from bot.features.pulls.merging.comments.answers import list_answered_feedback
 from bot.features.pulls.merging.comments.report import CommentReport
 from bot.features.pulls.merging.findings.open_reverts import list_revert_findings
 from bot.features.pulls.merging.findings.reviewed_heads import has_outdated_result
 from bot.features.pulls.merging.observed.dropped_work import list_drop_findings
 from bot.features.pulls.merging.observed.observed_findings import OBSERVED_KINDS, ObservedFinding, put_removals_first
-from bot.features.pulls.merging.outside.texts import has_users_to_name, map_unread_repos
+from bot.features.pulls.merging.outside.texts import has_dependents_to_name, map_unread_repos
 from bot.features.pulls.merging.predicting.listing import judge_completion
 from bot.features.pulls.merging.predicting.prediction import foresee_requested_pulls
 from bot.features.pulls.merging.request.prediction_data import LeftOut, MergePrediction
@@ -23,20 +23,20 @@ from bot.state.feature_tables.batches import is_being_closed_unchanged
 from bot.state.feature_tables.ci_runs import CheckFailureCause, blame_failure, list_failed_head_runs
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.merges import RequestedPull
+from bot.state.feature_tables.plan_feedback import PlanFeedbackStage
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS
 from bot.state.feature_tables.pull_tests import list_unmoved_pins
 from bot.state.feature_tables.removed_work import list_removed_issues
 from bot.state.feature_tables.repair_causes import list_open_repair_requests, list_repair_causes
 from bot.state.feature_tables.repairs import RepairReason, is_repair_running
 from bot.state.feature_tables.replies import list_standing_replies
-from bot.state.feature_tables.wishes import WishStage
 from bot.state.model import State
 from bot.text.hidden_text import strip_invisible_characters
 from bot.work.closing import is_closed_by_github
+from bot.work.plan_feedback import list_plan_feedback_above
 from bot.work.pulls import list_issues_worked_on
 from bot.work.repairs import will_be_repaired
 from bot.work.status import build_work_for_readers
-from bot.work.wishes import list_wishes_above
 
 
 class MergeScope(Record):
@@ -107,13 +107,13 @@ def list_findings(scope: MergeScope, audience: Audience) -> list[Finding]:
         *list_plan_objections(pulls, audience),
         *questions,
         *filter(None, (find_pending_change(pull, audience.state) for pull in pulls)),
-        *_list_open_wishes(pulls, audience.state),
+        *_list_open_plan_feedback(pulls, audience.state),
         *_list_answers_without_change(pulls, scope.comments, audience),
         *(finding for finding in observed if not (finding.kind is FindingKind.MISSING and finding.item in asking)),
         *filter(None, (find_rerun_by_hand(pull, audience.state) for pull in pulls)),
         *list_revert_findings(pulls, audience.work),
         *_list_new_sources(pulls.values()),
-        *_list_outside_users(pulls.values(), audience),
+        *_list_outside_dependents(pulls.values(), audience),
     ]
     visible = (finding for finding in findings if finding.item and audience.can_see_item(finding.item))
     return sorted(dict.fromkeys(visible), key=lambda finding: finding.kind.weight.verdict.rank)
@@ -197,14 +197,14 @@ def _list_questions(taken: Iterable[IssueId], missing: Collection[IssueId], audi
             )
 
 
-def _list_open_wishes(pulls: Collection[IssueId], state: State) -> Iterator[Finding]:
-    for plan, wish in list_wishes_above(pulls, state):
-        if wish.is_with_planner:
-            yield Finding(FindingKind.WISH_WITH_PLANNER, plan)
-        elif wish.stage is WishStage.PROPOSED:
-            yield Finding(FindingKind.WISH_PROPOSED, plan)
-        elif wish.is_unanswered or wish.pending:
-            yield Finding(FindingKind.WISH_UNANSWERED, plan)
+def _list_open_plan_feedback(pulls: Collection[IssueId], state: State) -> Iterator[Finding]:
+    for plan, feedback in list_plan_feedback_above(pulls, state):
+        if feedback.is_with_planner:
+            yield Finding(FindingKind.PLAN_FEEDBACK_WITH_PLANNER, plan)
+        elif feedback.stage is PlanFeedbackStage.PROPOSED:
+            yield Finding(FindingKind.PLAN_FEEDBACK_PROPOSED, plan)
+        elif feedback.is_unanswered or feedback.pending:
+            yield Finding(FindingKind.PLAN_FEEDBACK_UNANSWERED, plan)
 
 
 def _list_answers_without_change(
@@ -215,12 +215,12 @@ def _list_answers_without_change(
         for reply in list_standing_replies(pull, audience.state):
             item = reply.issue if reply.issue.repo == pull.repo else pull
             # A remark from the terminal may never have been on GitHub.
-            remarks = [] if audience.where else list_answered_remarks(reply, pull, report, audience)
+            details = [] if audience.where else list_answered_feedback(reply, pull, report, audience)
             words = audience.words(reply.attempt.reply) if reply.attempt.reply else None
             yield Finding(
                 FindingKind.ANSWERED_UNCHANGED,
                 item,
-                person_words=tuple(remarks),
+                person_words=tuple(details),
                 agent_words=strip_invisible_characters(words or ""),
                 act_on=(item,),
             )
@@ -255,10 +255,10 @@ def _list_new_sources(pulls: Iterable[RequestedPull]) -> Iterator[Finding]:
             yield Finding(FindingKind.NEW_SOURCE, requested.pull)
 
 
-def _list_outside_users(pulls: Iterable[RequestedPull], audience: Audience) -> Iterator[Finding]:
+def _list_outside_dependents(pulls: Iterable[RequestedPull], audience: Audience) -> Iterator[Finding]:
     libraries = [requested for requested in pulls if not requested.is_for_side_branch]
     unread_by_pull = map_unread_repos([requested.pull for requested in libraries], audience)
     for requested in libraries:
         unread = unread_by_pull.get(requested.pull, ()) if requested.reach is ChangeReach.ALL_USERS else ()
-        if unread or has_users_to_name(requested, audience):
-            yield UsersFinding(FindingKind.OUTSIDE_USERS, requested.pull, library=requested, unread=tuple(unread))
+        if unread or has_dependents_to_name(requested, audience):
+            yield UsersFinding(FindingKind.OUTSIDE_DEPENDENTS, requested.pull, library=requested, unread=tuple(unread))

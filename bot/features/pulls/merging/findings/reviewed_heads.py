@@ -6,14 +6,14 @@ from bot.basics.vocabulary import IssueId, ItemState
 from bot.findings.stored import read_pull_proofs
 from bot.record.text import TextLookup
 from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, get_branch_inspection
-from bot.state.feature_tables.joint_runs import find_joined_pull, has_state, list_run_members
 from bot.state.feature_tables.plan_reviews import PlanReview, PlanReviewStage, PullHeads
 from bot.state.feature_tables.pull_tests import get_pull_tests
+from bot.state.feature_tables.shared_runs import find_joined_pull, has_state, list_run_members
 from bot.state.model import State
 
 
 def list_open_heads(plan: IssueId, state: State) -> PullHeads:
-    """List the open pull requests of the joint run. The head of one that ecos has not read yet is empty."""
+    """List the open pull requests of the shared run. The head of one that ecos has not read yet is empty."""
     pulls = {find_joined_pull(issue, state) for issue in list_run_members(plan, state)}
     return tuple(
         (pull, state.head_commits.get(pull, ""))

@@ -20,7 +20,7 @@ from bot.github.objects import to_actor, to_instant
 from bot.github.pulls import Send
 from bot.orchestrator.say.audience import Audience
 from bot.record.inbound import CommentWritten
-from bot.state.feature_tables.merges import MergeCause, OutsideUser, RequestedPull
+from bot.state.feature_tables.merges import MergeCause, OutsideDependent, RequestedPull
 from bot.state.model import State
 
 _MARK = re.compile(r"^<!-- ecos:warned((?: [0-9a-f]{12})+) -->\r?$", re.MULTILINE)
@@ -31,7 +31,7 @@ _KINDS_WITHOUT_OWN_KEY = (
     FindingKind.RERUN_DUE,
     # A request covers these in detail, so their keys come from its pull requests.
     FindingKind.NEW_SOURCE,
-    FindingKind.OUTSIDE_USERS,
+    FindingKind.OUTSIDE_DEPENDENTS,
 )
 MAX_NAMED_CHECKS = 5
 """The number of checks that the macro ``check_names`` shows."""
@@ -117,7 +117,7 @@ def _identify(finding: Finding) -> str:
     return f"{finding.kind} {finding.version}"
 
 
-def list_user_warning_keys(users: Iterable[OutsideUser], audience: Audience) -> set[str]:
+def list_user_warning_keys(users: Iterable[OutsideDependent], audience: Audience) -> set[str]:
     return set(map(_make_key, list_problem_keys(users, audience.can_name_repo)))
 
 

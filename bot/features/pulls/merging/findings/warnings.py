@@ -7,12 +7,12 @@ from bot.basics.vocabulary import IssueId, Language, RepoId
 from bot.features.pulls.merging.comments.sending import format_sending_command
 from bot.features.pulls.merging.findings.listing import OpenQuestion, PlanObjection, UsersFinding
 from bot.features.pulls.merging.findings.open_reverts import RevertFinding
-from bot.features.pulls.merging.outside.texts import describe_outside_users
+from bot.features.pulls.merging.outside.texts import describe_outside_dependents
 from bot.features.pulls.merging.request.repair_advice import may_ask_agent
 from bot.features.pulls.merging.texts import TEXTS as MERGE_TEXTS
+from bot.findings.detail import FindingDetail
 from bot.findings.finding import Finding
 from bot.findings.kinds import FindingKind, Weight
-from bot.findings.remark import Remark
 from bot.findings.wording import TEXTS, word_finding
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import render_item_names
@@ -35,7 +35,7 @@ class WordedWarning(Record):
     """The place in the item's thread that it is about, or empty."""
     words: str
     """What happened and the next step, as the rest of a sentence that begins with the item's name."""
-    details: tuple[Remark, ...]
+    details: tuple[FindingDetail, ...]
     """The evidence, if the reader may see it."""
     verdict_words: str
     """A short form, for a review that gives the reason elsewhere. It is empty for what is only unfinished."""
@@ -84,7 +84,7 @@ def _add_circumstances(words: str, warning: Finding, audience: Audience, languag
     say = MERGE_TEXTS[language]
     match warning:
         case UsersFinding(library=library) if library:
-            return describe_outside_users(library, warning.unread, audience, language)
+            return describe_outside_dependents(library, warning.unread, audience, language)
         case RevertFinding(bases=bases, reverts=reverts):
             names = {"reverts": render_item_names(reverts, audience), "pulls": render_item_names(bases, audience)}
             return " ".join((words, str(TEXTS[language].reverted_by(**names))))

@@ -17,7 +17,7 @@ from bot.state.feature_tables.ci_runs import (
     judge_stored_checks,
     list_failed_head_runs,
 )
-from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
+from bot.state.feature_tables.shared_runs import find_last_dependency_merge_time
 
 
 def summarize_stored_checks(pull: IssueId, audience: Audience) -> CheckSummary:

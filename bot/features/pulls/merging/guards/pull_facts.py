@@ -85,7 +85,7 @@ class PullFacts(Record, kw_only=True):
     """The open issues that its merge would close, although their work was taken out."""
     pin_stage: PinStage | None = None
     awaits_pin_repair: bool = False
-    """Whether the rehearsal of its pins has failed, and is yet to be repaired."""
+    """Whether the test install of its pins has failed, and is yet to be repaired."""
     dependency_merged_at: Instant = Instant(0)
     """When the last pull request that a runner built it on was merged. A check that began earlier is run again."""
 

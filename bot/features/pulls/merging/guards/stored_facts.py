@@ -22,14 +22,14 @@ from bot.orchestrator.say.dependency_report import list_dependencies
 from bot.state.feature_tables.branch_inspections import is_head_unread
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.ci_runs import judge_stored_checks
-from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth
 from bot.state.feature_tables.merges import GitHubOnly, MergeRequest, RequestedPull
-from bot.state.feature_tables.pin_rehearsals import awaits_repair_of_pins
-from bot.state.feature_tables.pull_tests import find_pin_obstacle, find_pin_stage, list_stand_ins
+from bot.state.feature_tables.pin_test_installs import awaits_repair_of_pins
+from bot.state.feature_tables.pull_tests import find_pin_obstacle, find_pin_stage, list_unmerged_libraries
 from bot.state.feature_tables.removed_work import list_removed_issues
 from bot.state.feature_tables.repair_causes import list_open_repair_requests
 from bot.state.feature_tables.repairs import RepairReason
+from bot.state.feature_tables.shared_runs import find_last_dependency_merge_time
 from bot.state.model import State
 from bot.work.closing import is_closed_by_github
 
@@ -58,7 +58,7 @@ def collect_pull_facts(candidate: MergeCandidate, dependents: Collection[IssueId
     facts = _collect_own_facts(requested, audience)
     if pull not in state.items:
         return facts
-    if list_needed_items(pull, audience) or _list_stand_in_pulls(candidate):
+    if list_needed_items(pull, audience) or _list_unmerged_library_pulls(candidate):
         facts = _add_prerequisites(facts, candidate)
     return replace(
         facts,
@@ -108,7 +108,10 @@ def list_pin_obstacles(candidate: MergeCandidate) -> list[IssueId]:
     A waived dependency holds no gate, but no pin can move to its unmerged work.
     """
     audience = candidate.audience
-    unexpected = _list_stand_in_pulls(candidate) - {*candidate.list_merged_pulls(), *candidate.list_waiting_ahead()}
+    unexpected = _list_unmerged_library_pulls(candidate) - {
+        *candidate.list_merged_pulls(),
+        *candidate.list_waiting_ahead(),
+    }
     return sorted(pull for pull in unexpected if audience.is_open(pull) and audience.can_see_item(pull))
 
 
@@ -140,9 +143,11 @@ def _find_pin_stage_for_request(candidate: MergeCandidate) -> PinStage | None:
     return PinStage.DUE if is_tried_again else stage
 
 
-def _list_stand_in_pulls(candidate: MergeCandidate) -> set[IssueId]:
-    stand_ins = list_stand_ins(candidate.requested.pull, candidate.requested.head, candidate.audience.state)
-    return {pull for stand_in in stand_ins for pull in stand_in.pulls}
+def _list_unmerged_library_pulls(candidate: MergeCandidate) -> set[IssueId]:
+    unmerged_libraries = list_unmerged_libraries(
+        candidate.requested.pull, candidate.requested.head, candidate.audience.state
+    )
+    return {pull for unmerged_library in unmerged_libraries for pull in unmerged_library.pulls}
 
 
 def _list_needs(candidate: MergeCandidate) -> tuple[IssueId, ...]:
@@ -156,7 +161,7 @@ def _list_needs(candidate: MergeCandidate) -> tuple[IssueId, ...]:
     expected = {pull, *candidate.list_merged_pulls(), *ahead}
     unexpected = [other.pull for other in candidate.request.pulls if other.pull not in expected]
     open_items = {need.item for need in list_dependencies(pull, audience) if not (need.done or need.waived)}
-    needs = _list_stand_in_pulls(candidate).intersection(ahead)
+    needs = _list_unmerged_library_pulls(candidate).intersection(ahead)
     # An issue with a pull request in each group is not finished by either.
     for group in (ahead, unexpected) if open_items else ():
         finished = open_items & list_items_finished_by(group, audience)

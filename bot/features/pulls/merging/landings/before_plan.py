@@ -8,8 +8,8 @@ from bot.features.pulls.merging.request.dependencies import select_prerequisites
 from bot.features.pulls.merging.request.facts import RESULT_RETENTION
 from bot.github.pulls import Send
 from bot.orchestrator.say.dependency_report import list_dependencies
-from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.landings import LANDINGS, BranchObservation, Landing
+from bot.state.feature_tables.shared_runs import has_state
 
 
 async def fetch_commits_before_plan(candidate: MergeCandidate, send: Send) -> tuple[tuple[RepoId, str], ...]:

@@ -12,9 +12,9 @@ from bot.orchestrator.sync.branch_work import fetch_branch_work
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branch_inspections import get_branch_inspection, is_head_unread
 from bot.state.feature_tables.drops import DROPS, is_drop_pending, list_pending_drops
-from bot.state.feature_tables.joint_runs import has_state, list_pull_members
 from bot.state.feature_tables.merges import MergeCause, MergeNote
 from bot.state.feature_tables.removed_work import is_work_removed
+from bot.state.feature_tables.shared_runs import has_state, list_pull_members
 from bot.state.model import State
 from bot.state.table_index import TableIndex
 from bot.work.pulls import list_issues_worked_on

@@ -11,11 +11,11 @@ from bot.features.pulls.merging.request.dependencies import list_issues_of_pull
 from bot.github.changes import ChangedComment, ListEndpoint, Review
 from bot.github.objects import GitHubAccount, parse_review_stance, to_actor, to_instant
 from bot.record.snapshots import ReviewStance
-from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeNote, MergeRequest, MergeStage
 from bot.state.feature_tables.repairs import get_repair_state, is_agent_pull
+from bot.state.feature_tables.shared_runs import list_pull_members
 from bot.state.model import State
-from bot.work.wishes import list_wishes_above
+from bot.work.plan_feedback import list_plan_feedback_above
 
 MIN_WAIT_FOR_COMMAND = Duration(30_000)
 """How long any new command holds up a merge. ecos can learn that a thread has changed before it reads the comment."""
@@ -34,11 +34,11 @@ class _Text(Record):
 
 def is_overruled(pull: IssueId, merge_request: MergeRequest, state: State) -> bool:
     """Return whether ecos has read a later review or ``/ecos repair``. Its own repairs and tests do not count."""
-    has_later_wish = any(
-        wish.at > merge_request.informed_at and wish.written >= merge_request.informed_second
-        for _, wish in list_wishes_above([pull], state)
+    has_later_plan_feedback = any(
+        feedback.at > merge_request.informed_at and feedback.written >= merge_request.informed_second
+        for _, feedback in list_plan_feedback_above([pull], state)
     )
-    return has_later_wish or any(
+    return has_later_plan_feedback or any(
         request.is_by_person
         and request.at > merge_request.informed_at
         and request.written >= merge_request.informed_second
@@ -80,8 +80,8 @@ async def _fetch_recent_comments(candidate: MergeCandidate, remote: RemoteReposi
     pull = candidate.requested.pull
     state = candidate.audience.state
     plans = (item for item, request in MERGE_REQUESTS.of(state).items() if request == candidate.request)
-    joint_plans = (member.plan for member in list_pull_members(pull, state).values())
-    threads = {pull, *list_issues_of_pull(pull, state), *plans, *joint_plans}
+    shared_run_plans = (member.plan for member in list_pull_members(pull, state).values())
+    threads = {pull, *list_issues_of_pull(pull, state), *plans, *shared_run_plans}
     return await _fetch_comments(pull, threads, candidate.now - MAX_WAIT_FOR_COMMAND, remote, state=state)
 
 

@@ -17,8 +17,8 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_sequence import is_pull
 from bot.orchestrator.sync.branch_work import fetch_branch_work
 from bot.state.feature_tables.branch_inspections import is_head_unread
-from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.removed_work import is_work_removed, list_removed_issues
+from bot.state.feature_tables.shared_runs import has_state
 from bot.state.model import State
 from bot.work.endings import is_open_by_revert
 from bot.work.manual_steps import is_manual_step

@@ -11,7 +11,7 @@ from bot.features.pulls.merging.remote.remote_repository import find_remote_repo
 from bot.findings.kinds import FindingKind
 from bot.github.pulls import Send
 from bot.orchestrator.say.audience import Audience
-from bot.record.looks import CopySource
+from bot.record.previews import CopySource
 from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.run_requests import find_copy_task
 from bot.state.model import State

@@ -10,13 +10,13 @@ from bot.state.feature_tables.repairs import (
     is_repair_running,
 )
 from bot.state.model import State
+from bot.work.plan_feedback import list_plan_feedback_above
 from bot.work.stops import has_own_stop
-from bot.work.wishes import list_wishes_above
 
 
 def find_item_with_pending_repair(pull: IssueId, state: State) -> IssueId | None:
     """Return the item whose ``/ecos stop`` would call off a repair of ``pull`` that waits or runs, or None."""
-    items = [plan for plan, wish in list_wishes_above([pull], state) if wish.is_with_planner]
+    items = [plan for plan, feedback in list_plan_feedback_above([pull], state) if feedback.is_with_planner]
     is_pending = _is_agent_repairing(pull, state) or _has_person_asked_for_repair(pull, state)
     if is_pending and (issue := find_issue_for_repair(pull, state)):
         items.append(issue)

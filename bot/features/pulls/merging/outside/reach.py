@@ -15,7 +15,7 @@ from bot.orchestrator.sync.branch_work import find_comparison_reach
 from bot.state.feature_tables.branch_inspections import get_branch_inspection
 from bot.state.feature_tables.uses import list_uses
 from bot.state.model import State
-from bot.work.outside_users import list_outside_users
+from bot.work.outside_dependents import list_outside_dependents
 
 
 def list_pulls_to_compare(pulls: Mapping[IssueId, MergeablePull], audience: Audience) -> list[IssueId]:
@@ -23,12 +23,12 @@ def list_pulls_to_compare(pulls: Mapping[IssueId, MergeablePull], audience: Audi
     state = audience.state
     uses = list_uses(state)
     finishing = [pull for pull in pulls if not pulls[pull].goes_into_side_branch(pull.repo, state)]
-    with_unknown_users = map_unread_repos(finishing, audience)
+    with_unknown_dependents = map_unread_repos(finishing, audience)
     return [
         pull
         for pull in finishing
         if get_branch_inspection(pull, state).head != pulls[pull].head_commit
-        if pull in with_unknown_users or list_outside_users(pull.repo, (), uses, state)
+        if pull in with_unknown_dependents or list_outside_dependents(pull.repo, (), uses, state)
     ]
 
 

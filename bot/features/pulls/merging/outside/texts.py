@@ -7,13 +7,13 @@ from bot.basics.vocabulary import IssueId, Language, RepoId
 from bot.features.pulls.merging.request.dependencies import list_issues_of_pull
 from bot.features.pulls.merging.testing.tested_texts import describe_failures
 from bot.orchestrator.say.audience import Audience
-from bot.state.feature_tables.joint_runs import list_pull_members
-from bot.state.feature_tables.merges import OutsideUser, RequestedPull
+from bot.state.feature_tables.merges import OutsideDependent, RequestedPull
+from bot.state.feature_tables.shared_runs import list_pull_members
 from bot.state.feature_tables.uses import MANIFEST_SUMMARIES, list_unread_repositories, list_uses
 from bot.state.views import get_issue_ref
 from bot.state.visibility import may_readers_know
 from bot.text.templates import Markdown, MessageTemplates
-from bot.work.outside_users import list_open_work
+from bot.work.outside_dependents import list_open_work
 
 TEXTS = MessageTemplates(__file__)
 MAX_NAMED_UNREAD_REPOS = 5
@@ -26,50 +26,58 @@ class MissingIssues(Record):
     repos: tuple[RepoId, ...]
 
 
-def describe_outside_users(
+def describe_outside_dependents(
     requested: RequestedPull, unread: Sequence[RepoId], audience: Audience, language: Language
 ) -> Markdown:
     """Say what the merge of ``requested`` may do to its outside users, in the words after its name.
 
     The manifests of the ``unread`` repositories might name further ones.
     """
-    known_users = (
-        _describe_users(requested, audience, language) if has_users_to_name(requested, audience) else Markdown("")
+    known_dependents = (
+        _describe_dependents(requested, audience, language)
+        if has_dependents_to_name(requested, audience)
+        else Markdown("")
     )
     if not unread:
-        return known_users
+        return known_dependents
     return TEXTS[language].unread_manifests(
-        known_users=known_users,
+        known_dependents=known_dependents,
         names=[*map(audience.render_repo_name, unread[:MAX_NAMED_UNREAD_REPOS])],
         more=len(unread[MAX_NAMED_UNREAD_REPOS:]),
     )
 
 
-def has_users_to_name(requested: RequestedPull, audience: Audience) -> bool:
-    has_follower = any(user.follows_branch for user in _list_visible_users(requested, audience))
-    return has_follower or bool(_list_pinning_users(requested, audience))
+def has_dependents_to_name(requested: RequestedPull, audience: Audience) -> bool:
+    has_follower = any(dependent.follows_branch for dependent in _list_visible_dependents(requested, audience))
+    return has_follower or bool(_list_pinning_dependents(requested, audience))
 
 
-def explain_user_stop(
-    users: Sequence[OutsideUser], pull: IssueId, audience: Audience, language: Language
+def explain_dependent_stop(
+    dependents: Sequence[OutsideDependent], pull: IssueId, audience: Audience, language: Language
 ) -> Markdown | None:
-    """Say that the tests of ``users`` have stopped the merge of ``pull``, unless all of them are hidden."""
-    named = [user for user in users if audience.can_name_repo(user.repo)]
+    """Say that the tests of ``dependents`` have stopped the merge of ``pull``, unless all of them are hidden."""
+    named = [dependent for dependent in dependents if audience.can_name_repo(dependent.repo)]
     if not named:
         return None
     return TEXTS[language].stopped(
         findings=Markdown(" ").join(_describe_problems(named, audience, language)),
         pull=str(get_issue_ref(audience.state, pull)),
-        how_to_add=_say_how_to_add([user for user in named if user.failed_at], pull, audience, language),
+        how_to_add=_say_how_to_add([dependent for dependent in named if dependent.failed_at], pull, audience, language),
     )
 
 
-def find_missing_issues(users: Iterable[OutsideUser], pull: IssueId, audience: Audience) -> MissingIssues | None:
-    """Return those ``users`` that have no open work in the plan of ``pull``, and that its readers may know of."""
+def find_missing_issues(
+    dependents: Iterable[OutsideDependent], pull: IssueId, audience: Audience
+) -> MissingIssues | None:
+    """Return those ``dependents`` that have no open work in the plan of ``pull``, and that its readers may know of."""
     if (plan := _find_plan(pull, audience)) is None:
         return None
     at_work = _list_repos_at_work(plan, audience)
-    visible = (user.repo for user in users if audience.can_name_repo(user.repo) and user.repo not in at_work)
+    visible = (
+        dependent.repo
+        for dependent in dependents
+        if audience.can_name_repo(dependent.repo) and dependent.repo not in at_work
+    )
     repos = tuple(repo for repo in visible if may_readers_know(audience.state, repo, plan.repo))
     return MissingIssues(plan, repos) if repos else None
 
@@ -90,48 +98,52 @@ def map_unread_repos(pulls: Sequence[IssueId], audience: Audience) -> dict[Issue
     return of_libraries | {pull: [pull.repo] for pull in pulls if pull.repo in unread}
 
 
-def _list_visible_users(requested: RequestedPull, audience: Audience) -> list[OutsideUser]:
-    return [user for user in requested.outside_users if audience.can_name_repo(user.repo)]
+def _list_visible_dependents(requested: RequestedPull, audience: Audience) -> list[OutsideDependent]:
+    return [dependent for dependent in requested.outside_users if audience.can_name_repo(dependent.repo)]
 
 
-def _list_pinning_users(requested: RequestedPull, audience: Audience) -> list[OutsideUser]:
+def _list_pinning_dependents(requested: RequestedPull, audience: Audience) -> list[OutsideDependent]:
     """List the users that keep the old version, and have no open work in the plan of ``requested``."""
-    pinning = [user for user in _list_visible_users(requested, audience) if not user.follows_branch]
+    pinning = [dependent for dependent in _list_visible_dependents(requested, audience) if not dependent.follows_branch]
     plan = _find_plan(requested.pull, audience) if pinning else None
     at_work = _list_repos_at_work(plan, audience) if plan else set()
-    return [user for user in pinning if user.repo not in at_work]
+    return [dependent for dependent in pinning if dependent.repo not in at_work]
 
 
-def _describe_users(requested: RequestedPull, audience: Audience, language: Language) -> Markdown:
-    visible = _list_visible_users(requested, audience)
-    pinning = _list_pinning_users(requested, audience)
-    followers = [user for user in visible if user.follows_branch]
-    unproven = [user for user in followers if not user.failed_at]
-    tested = [user for user in unproven if user.tester and not requested.despite_checks]
+def _describe_dependents(requested: RequestedPull, audience: Audience, language: Language) -> Markdown:
+    visible = _list_visible_dependents(requested, audience)
+    pinning = _list_pinning_dependents(requested, audience)
+    followers = [dependent for dependent in visible if dependent.follows_branch]
+    unproven = [dependent for dependent in followers if not dependent.failed_at]
+    tested = [dependent for dependent in unproven if dependent.tester and not requested.despite_checks]
     return TEXTS[language].outside_users(
         findings=Markdown(" ").join(_describe_problems(followers, audience, language)),
         tested=_list_names(tested, audience),
-        unchecked=_list_names((user for user in unproven if user not in tested), audience),
+        unchecked=_list_names((dependent for dependent in unproven if dependent not in tested), audience),
         pinning=_list_names(pinning, audience),
         despite_checks=requested.despite_checks,
         how_to_add=_say_how_to_add(visible, requested.pull, audience, language),
     )
 
 
-def _describe_problems(users: Iterable[OutsideUser], audience: Audience, language: Language) -> Iterator[Markdown]:
+def _describe_problems(
+    dependents: Iterable[OutsideDependent], audience: Audience, language: Language
+) -> Iterator[Markdown]:
     say = TEXTS[language]
-    for user in users:
-        name = audience.render_repo_name(user.repo)
-        if user.failed_at:
-            yield say.failure(name=name, failures=describe_failures(user.failures, audience, language))
-        elif gap := user.gap:
-            may_read = audience.may_read_code(user.repo)
+    for dependent in dependents:
+        name = audience.render_repo_name(dependent.repo)
+        if dependent.failed_at:
+            yield say.failure(name=name, failures=describe_failures(dependent.failures, audience, language))
+        elif gap := dependent.gap:
+            may_read = audience.may_read_code(dependent.repo)
             commands = [(may_read and audience.words(command.words)) or "…" for command in gap.commands]
             yield say.gap(name=name, outcome=gap.outcome.value if gap.outcome else "", commands=commands)
 
 
-def _say_how_to_add(users: Iterable[OutsideUser], pull: IssueId, audience: Audience, language: Language) -> Markdown:
-    if (missing := find_missing_issues(users, pull, audience)) is None:
+def _say_how_to_add(
+    dependents: Iterable[OutsideDependent], pull: IssueId, audience: Audience, language: Language
+) -> Markdown:
+    if (missing := find_missing_issues(dependents, pull, audience)) is None:
         return Markdown("")
     state = audience.state
     return TEXTS[language].how_to_add(
@@ -141,12 +153,12 @@ def _say_how_to_add(users: Iterable[OutsideUser], pull: IssueId, audience: Audie
     )
 
 
-def _list_names(users: Iterable[OutsideUser], audience: Audience) -> list[Markdown]:
-    return sorted(audience.render_repo_name(user.repo) for user in users)
+def _list_names(dependents: Iterable[OutsideDependent], audience: Audience) -> list[Markdown]:
+    return sorted(audience.render_repo_name(dependent.repo) for dependent in dependents)
 
 
 def _find_plan(pull: IssueId, audience: Audience) -> IssueId | None:
-    """Find the plan whose joint run has ``pull``, or else the nearest open one above its issues."""
+    """Find the plan whose shared run has ``pull``, or else the nearest open one above its issues."""
     own_items = (*sorted(list_issues_of_pull(pull, audience.state)), pull)
     plans = [member.plan for member in list_pull_members(pull, audience.state).values()]
     for item in filter(audience.can_see_item, own_items):

@@ -1,4 +1,4 @@
-"""Holds a new rehearsal of pins, and the commit that moves them, against what the requester of a merge was shown."""
+"""Holds a new test install of pins, and the commit that moves them, against what the requester of a merge was shown."""
 
 import re
 from collections.abc import Collection, Iterable
@@ -8,29 +8,29 @@ from bot.basics.vocabulary import IssueId, PinKind, RepoId
 from bot.features.pulls.merging.remote.remote_repository import RemoteRepository, find_remote_repository
 from bot.features.pulls.merging.request.candidate import Halt
 from bot.github.pulls import Send
-from bot.record.pins import PackageChange, PinFate, PinRehearsal
+from bot.record.pins import PackageChange, PinFate, PinTestInstall
 from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.merges import LibraryPin, MergeCause, MergeNote, MergeStage, RequestedPull
-from bot.state.feature_tables.pull_tests import find_last_result_with_stand_ins
+from bot.state.feature_tables.pull_tests import find_last_result_with_unmerged_libraries
 from bot.state.model import State
 from bot.toolchains.tags import is_same_version, sort_releases
 
 
-def judge_new_rehearsal(
-    rehearsal: PinRehearsal | None, requested: RequestedPull, libraries: Iterable[RequestedPull] = ()
+def judge_new_test_install(
+    test_install: PinTestInstall | None, requested: RequestedPull, libraries: Iterable[RequestedPull] = ()
 ) -> Halt | None:
-    """Stop the merge if ``rehearsal`` has found something of which its requester has not been told. Pure.
+    """Stop the merge if ``test_install`` has found something of which its requester has not been told. Pure.
 
     ``libraries`` are the unmerged pull requests that ``requested`` builds on.
     """
-    if rehearsal is None:
+    if test_install is None:
         return None
-    shown = requested.rehearsal or PinRehearsal()
-    names = [change.package for change in list_unshown_changes(rehearsal.changes, requested)]
-    # Even without a rehearsal, the list says which pins need a release.
+    shown = requested.rehearsal or PinTestInstall()
+    names = [change.package for change in list_unshown_changes(test_install.changes, requested)]
+    # Even without a test install, the list says which pins need a release.
     releases = {pin.package for pin in requested.pins if pin.kind is PinKind.RELEASE}
     known_repos = {pin.repo for pin in requested.pins} | {pin.repo for pin in shown.pins}
-    for pin in rehearsal.pins:
+    for pin in test_install.pins:
         is_announced = pin in shown.pins or (pin.fate is PinFate.RELEASE and pin.package in releases)
         if pin.repo not in known_repos or (pin.needs_person and not is_announced):
             names.append(pin.package)
@@ -40,10 +40,10 @@ def judge_new_rehearsal(
     )
     has_new_wait = (
         (shown.do_old_pins_pass or may_library_keep)
-        and rehearsal.do_old_pins_pass is False
+        and test_install.do_old_pins_pass is False
         and not requested.awaits_pins
     )
-    if names or has_new_wait or (rehearsal.needs_review and not shown.needs_review):
+    if names or has_new_wait or (test_install.needs_review and not shown.needs_review):
         return Halt(MergeStage.CHECKS_FAILED, MergeNote(MergeCause.PINS_CHANGED, tuple(dict.fromkeys(names))))
     return None
 
@@ -130,10 +130,12 @@ async def _is_on_branch(commit: str, branch: str, remote: RemoteRepository) -> b
 
 async def fetch_needed_merges(pull: IssueId, library: RepoId, state: State, remote: RemoteRepository) -> list[str]:
     """Fetch the commits with which the work that last stood in for ``pull`` was merged into ``library``."""
-    result = find_last_result_with_stand_ins(pull, state)
-    stand_ins = result.stand_ins if result else ()
+    result = find_last_result_with_unmerged_libraries(pull, state)
+    unmerged_libraries = result.stand_ins if result else ()
     merges = []
-    for number in sorted({needed.number for used in stand_ins for needed in used.pulls if needed.repo == library}):
+    for number in sorted(
+        {needed.number for used in unmerged_libraries for needed in used.pulls if needed.repo == library}
+    ):
         merged = await remote.fetch_pull(number)
         if merged and merged.merged_at and merged.merge_commit_sha and not merged.goes_into_side_branch(library, state):
             merges.append(merged.merge_commit_sha)

@@ -6,7 +6,7 @@ Each text is the rest of a sentence that begins with the name of the pull reques
 from collections.abc import Iterable, Iterator
 
 from bot.basics.vocabulary import IssueId, Language, PinStage, RepoId
-from bot.features.pulls.merging.pins.rehearsal_texts import PinReader
+from bot.features.pulls.merging.pins.pin_test_install_texts import PinReader
 from bot.features.pulls.merging.request.check_waivers import find_requested_item
 from bot.features.pulls.merging.request.pin_choice import (
     do_old_pins_pass,
@@ -19,7 +19,7 @@ from bot.features.pulls.merging.request.texts import render_merge_command
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.landings import is_held_by_library_branch
 from bot.state.feature_tables.merges import RequestedPull, find_merge_request
-from bot.state.feature_tables.pull_tests import find_pin_obstacle, find_pin_stage, list_stand_ins
+from bot.state.feature_tables.pull_tests import find_pin_obstacle, find_pin_stage, list_unmerged_libraries
 from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown, MessageTemplates
 
@@ -72,7 +72,7 @@ def _announce_fates(requested: RequestedPull, reader: PinReader) -> Iterator[Mar
 def describe_pin_stage(
     pull: IssueId, head: str, audience: Audience, language: Language, *, is_foreseen: bool = False
 ) -> Markdown | None:
-    """Say why ``head`` has not passed without its stand-ins, if all that it builds on is merged."""
+    """Say why ``head`` has not passed without its unmerged libraries, if all that it builds on is merged."""
     state = audience.state
     stage = find_pin_stage(pull, head, state)
     if stage is None or stage is PinStage.UNMERGED:
@@ -80,7 +80,7 @@ def describe_pin_stage(
     if stage is PinStage.DUE and is_held_by_library_branch(pull, state) and not is_foreseen:
         return None
     obstacle = find_pin_obstacle(pull, head, state)
-    stood_in = [stand_in.pin.repo for stand_in in list_stand_ins(pull, head, state)]
+    stood_in = [unmerged_library.pin.repo for unmerged_library in list_unmerged_libraries(pull, head, state)]
     libraries = obstacle.libraries if obstacle and obstacle.libraries else stood_in
     may_keep = obstacle is not None and obstacle.do_old_pins_pass
     if may_keep and is_foreseen:

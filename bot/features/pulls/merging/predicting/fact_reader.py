@@ -13,7 +13,7 @@ from bot.features.pulls.merging.guards.stored_facts import list_pin_obstacles
 from bot.features.pulls.merging.landings.landing_inspection import inspect_landing
 from bot.features.pulls.merging.observed.dropped_work import fetch_dropped_issues
 from bot.features.pulls.merging.observed.later_words import judge_unread_words
-from bot.features.pulls.merging.outside.guard import judge_user_tests
+from bot.features.pulls.merging.outside.guard import judge_dependent_tests
 from bot.features.pulls.merging.pins.pin_commit import fetch_package_changes
 from bot.features.pulls.merging.pins.pin_coverage import are_changes_covered
 from bot.features.pulls.merging.remote.base_demands import fetch_base_demands
@@ -159,7 +159,7 @@ def _convert_pull(remote_pull: MergeablePull) -> PullState:
 
 async def _judge_tests(candidate: MergeCandidate, send: Send, base_commit: str) -> Halt | None:
     own_halt = await judge_merge_test(candidate, send, base_commit)
-    return own_halt or await judge_user_tests(candidate, send, base_commit)
+    return own_halt or await judge_dependent_tests(candidate, send, base_commit)
 
 
 async def _read_once_more(facts: PullFacts, candidate: MergeCandidate, remote: RemoteRepository) -> PullFacts:
@@ -238,7 +238,7 @@ async def _find_github_only(remote_pull: MergeablePull, remote: RemoteRepository
 
 
 async def _renew_red_landings(facts: PullFacts, candidate: MergeCandidate, send: Send) -> PullFacts:
-    """Look again at the red base branches, which may have been mended just before the request."""
+    """Look again at the red base branches, which may have been fixed just before the request."""
     landings = dict(facts.landings)
     for merged, landing in facts.landings:
         if landing.observation.health is BranchHealth.RED and not candidate.request.waives_ci(facts.requested):

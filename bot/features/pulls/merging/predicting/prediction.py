@@ -13,7 +13,7 @@ from bot.features.pulls.merging.guards.outages import read_without_failing_repos
 from bot.features.pulls.merging.guards.pull_facts import FactGroup, MergeFacts, PullFacts
 from bot.features.pulls.merging.guards.stored_facts import collect_pull_facts, collect_stored_facts
 from bot.features.pulls.merging.observed.dropped_work import list_dropped_issues
-from bot.features.pulls.merging.outside.announcing import add_outside_users
+from bot.features.pulls.merging.outside.announcing import add_outside_dependents
 from bot.features.pulls.merging.predicting.fact_reader import FactReader
 from bot.features.pulls.merging.predicting.listing import MergeListing, fetch_merge_listing
 from bot.features.pulls.merging.remote.merge_method import MethodOptions, fetch_method_options
@@ -281,7 +281,7 @@ def foresee_requested_pulls(
         )
         for requested in stored
     )
-    return add_outside_users(decide_pins(mark_late_tests(pulls, state), state), state, audience.can_name_repo)
+    return add_outside_dependents(decide_pins(mark_late_tests(pulls, state), state), state, audience.can_name_repo)
 
 
 def _list_halted_pulls(merge: MergeFacts, state: State, unsure: Collection[IssueId] = ()) -> tuple[HaltedPull, ...]:

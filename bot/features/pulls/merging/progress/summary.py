@@ -3,7 +3,7 @@
 from collections.abc import Collection, Iterator
 
 from bot.basics.vocabulary import FOREVER, IssueId, ItemState
-from bot.features.pulls.merging.pins.rehearsal_texts import (
+from bot.features.pulls.merging.pins.pin_test_install_texts import (
     PinReader,
     describe_old_pins,
 )

@@ -5,7 +5,7 @@ from enum import StrEnum
 
 from bot.api.arguments import JsonObject
 from bot.basics.record import Record
-from bot.findings.remark import Remark
+from bot.findings.detail import FindingDetail
 from bot.record.merge_tests import MergeTestRegistration
 
 UNREADABLE_STAGE = "unreadable"
@@ -125,7 +125,7 @@ class MergeListRow(Record):
     note: str = ""
     """A remark on the item, as the rest of a sentence that begins with its name."""
     pins: str = ""
-    """The sentences that say what becomes of each pin that had a stand-in."""
+    """The sentences that say what becomes of each pin that had an unmerged library."""
     despite_checks: bool = False
     """Whether ``--despite-checks-of`` names the pull request."""
     branch_update: str = ""
@@ -141,7 +141,7 @@ class MergeListRow(Record):
     will_stop: bool = False
     """Whether a new request would stop at the pull request, for the reason in ``note``."""
     trial: str = ""
-    """The digest of what the rehearsal of its pins has found, if that is more than that they move."""
+    """The digest of what the test install of its pins has found, if that is more than that they move."""
     pin_findings: tuple[PinSideEffect, ...] = ()
     may_keep_pins: bool = False
     """Whether a pin that needs a person may stay, unless the request has ``wait_for_pins``."""
@@ -153,7 +153,7 @@ class MergeListRow(Record):
     """The kind of finding that a warning is."""
     checks_files: bool = False
     """Whether a runner that is there checks its files, since it has no test command."""
-    details: tuple[Remark, ...] = ()
+    details: tuple[FindingDetail, ...] = ()
     """The evidence for a warning."""
     unawaited_checks: str = ""
     """The sentences that name the checks which its merge does without."""

@@ -6,8 +6,8 @@ from bot.basics.record import Record, replace
 from bot.basics.vocabulary import IssueId, ItemState
 from bot.features.pulls.merging.request.pin_choice import list_unforced_waits
 from bot.orchestrator.say.audience import Audience
-from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.merges import MERGE_REQUESTS, RequestedPull
+from bot.state.feature_tables.shared_runs import has_state
 from bot.state.model import State
 from bot.state.views import get_issue_ref
 

@@ -9,8 +9,8 @@ from bot.basics.vocabulary import Duration, IssueId
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_report import DependencyReport, build_dependency_report, list_dependencies
 from bot.state.feature_tables.claims import find_closing_items, list_issues_closed_by
-from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.landings import LANDINGS, list_built_on
+from bot.state.feature_tables.shared_runs import list_pull_members
 from bot.state.model import State
 from bot.work.endings import is_dropped, is_open_by_revert
 

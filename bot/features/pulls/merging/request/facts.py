@@ -191,8 +191,8 @@ class MergeWaitNoted(Fact):
         subject = f"the merge of {log.format_item(self.pull)}"
         if self.recheck is None:
             return f"{subject} waits: {self.note.cause if self.note else 'a moment'}"
-        is_mended = self.recheck.stage is MergeStage.WAITING
-        return f"what stopped {subject} is gone" if is_mended else f"{subject} would now stop: {self.recheck.stage}"
+        is_fixed = self.recheck.stage is MergeStage.WAITING
+        return f"what stopped {subject} is gone" if is_fixed else f"{subject} would now stop: {self.recheck.stage}"
 
 
 @kind("merge-cleared")

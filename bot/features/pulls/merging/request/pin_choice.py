@@ -1,4 +1,4 @@
-"""Decides which rehearsal of its pins a request covers for each pull request, and which of them wait for a
+"""Decides which test install of its pins a request covers for each pull request, and which of them wait for a
 person. Pure.
 """
 
@@ -9,7 +9,7 @@ from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, PinKind, PinStage
 from bot.record.pins import PinFate, TriedPin
 from bot.state.feature_tables.merges import MergeStage, RequestedPull
-from bot.state.feature_tables.pin_rehearsals import find_last_rehearsal
+from bot.state.feature_tables.pin_test_installs import find_last_test_install
 from bot.state.feature_tables.pull_tests import PinObstacle, get_pull_tests
 from bot.state.model import State
 from bot.work.graph import find_reachable
@@ -18,9 +18,9 @@ from bot.work.graph import find_reachable
 def decide_pins(
     pulls: Iterable[RequestedPull], state: State, *, wait_for_pins: bool = False
 ) -> tuple[RequestedPull, ...]:
-    """Return ``pulls``, each with its last rehearsal, and with whether it waits for the pins that need a person."""
+    """Return ``pulls``, each with its last test install, and with whether it waits for the pins that need a person."""
     tried = {
-        requested.pull: replace(requested, rehearsal=find_last_rehearsal(requested.pull, requested.head, state))
+        requested.pull: replace(requested, rehearsal=find_last_test_install(requested.pull, requested.head, state))
         for requested in pulls
     }
     old_pins_pass = {pull: do_old_pins_pass(requested, state) for pull, requested in tried.items()}
@@ -35,7 +35,7 @@ def decide_pins(
         related = (other for other in tried if other in tried[pull].dependents or pull in tried[other].dependents)
         return [other for other in related if old_pins_pass[other] is not None]
 
-    # A rehearsal moves all pins, or keeps all that need a person. No mixture of the two was tested.
+    # A test install moves all pins, or keeps all that need a person. No mixture of the two was tested.
     waiting |= {other for pull in waiting for other in find_reachable(pull, list_tried_together)}
     return tuple(replace(requested, awaits_pins=pull in waiting) for pull, requested in tried.items())
 
@@ -81,7 +81,7 @@ def do_old_pins_pass(requested: RequestedPull, state: State) -> bool | None:
 
 
 def find_obstacle_for_person(requested: RequestedPull, state: State) -> PinObstacle | None:
-    """Return the release or the move by hand that the real move has lacked. That is newer than any rehearsal."""
+    """Return the release or the move by hand that the real move has lacked. That is newer than any test install."""
     obstacle = get_pull_tests(requested.pull, state).obstacle
     if obstacle is None or obstacle.head != requested.head or not requested.pins:
         return None
@@ -90,15 +90,15 @@ def find_obstacle_for_person(requested: RequestedPull, state: State) -> PinObsta
 
 
 def digest_side_effects(requested: RequestedPull, state: State) -> str:
-    """Return a digest of what a person must have seen of the rehearsal. It is empty if the pins simply move."""
-    rehearsal = requested.rehearsal
-    if rehearsal is None:
+    """Return a digest of what a person must have seen of the test install. It is empty if the pins simply move."""
+    test_install = requested.rehearsal
+    if test_install is None:
         return ""
     side_effects = (
-        [pin for pin in rehearsal.pins if pin.needs_person],
-        rehearsal.changes,
-        rehearsal.stale_files,
-        rehearsal.needs_review,
+        [pin for pin in test_install.pins if pin.needs_person],
+        test_install.changes,
+        test_install.stale_files,
+        test_install.needs_review,
         do_old_pins_pass(requested, state) is False,
     )
     return sha256(repr(side_effects).encode()).hexdigest() if any(side_effects) else ""

@@ -10,7 +10,7 @@ from bot.state.feature_tables.merges import (
     UntestedReason,
     find_merge_request,
 )
-from bot.state.feature_tables.repair_causes import find_issue_for_repair, takes_remarks
+from bot.state.feature_tables.repair_causes import find_issue_for_repair, takes_feedback
 from bot.state.feature_tables.repairs import (
     get_repair_state,
     is_open_same_repo_pull,
@@ -51,7 +51,7 @@ def will_runner_repair(pull: IssueId, work: WorkModel) -> bool:
 
 def may_offer_repair(pull: IssueId, state: State) -> bool:
     """Return whether ``ecos repair`` would take ``pull`` and lead to work, as far as the state tells."""
-    is_accepted = _may_push_for_person(pull, state) if is_persons_pull(pull, state) else takes_remarks(pull, state)
+    is_accepted = _may_push_for_person(pull, state) if is_persons_pull(pull, state) else takes_feedback(pull, state)
     return is_accepted and would_request_start_repair(pull, build_work_for_readers(state, pull.repo))
 
 

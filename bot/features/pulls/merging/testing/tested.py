@@ -9,7 +9,7 @@ from bot.basics.errors import Outage
 from bot.basics.record import replace
 from bot.basics.vocabulary import HOUR, IssueId, RepoId
 from bot.features.pulls.merging.landings.before_plan import fetch_commits_before_plan
-from bot.features.pulls.merging.pins.pin_coverage import judge_new_rehearsal
+from bot.features.pulls.merging.pins.pin_coverage import judge_new_test_install
 from bot.features.pulls.merging.remote.remote_repository import RemoteRepository, find_remote_repository
 from bot.features.pulls.merging.request.candidate import Halt, MergeCandidate
 from bot.features.pulls.merging.request.dependencies import select_prerequisites
@@ -37,7 +37,7 @@ from bot.state.feature_tables.merges import (
     MergeTestRequest,
     RequestedPull,
 )
-from bot.state.feature_tables.pin_rehearsals import has_rehearsed_other_branch
+from bot.state.feature_tables.pin_test_installs import has_test_install_on_other_branch
 from bot.state.feature_tables.pull_tests import find_commit_result, find_pin_stage
 from bot.work.graph import find_reachable
 
@@ -74,7 +74,7 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
     for test in _list_valid_tests(candidate):
         if failure and test.entry < max(failure.entry, candidate.request.entry):
             break  # Only a new test can answer a known failure.
-        if has_rehearsed_other_branch(test, (other.pull for other in unmerged), state):
+        if has_test_install_on_other_branch(test, (other.pull for other in unmerged), state):
             continue
         if (unmerged or not test.has_stand_ins) and await outlook.matches(test):
             if await _may_excuse_harm_of_plan(test, candidate, send):
@@ -84,7 +84,7 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
                 or known_stop
                 or _judge_gap(test.gap, announced_test.gap)
                 or _judge_doubts(test, announced_test)
-                or judge_new_rehearsal(test.rehearsal, requested, unmerged)
+                or judge_new_test_install(test.rehearsal, requested, unmerged)
             )
     if not announced_test.profile and await _may_skip_file_check(candidate, outlook):
         return None
@@ -198,7 +198,7 @@ def _is_lasting_pass(test: MergeTest, candidate: MergeCandidate) -> bool:
     # A list shows only the doubts of the newest test.
     if test.unchecked_commands or test.lacks_python or _judge_doubts(test, announced_test):
         return False
-    # The result of the base that excused a failure may be old. A second request may follow a mended machine.
+    # The result of the base that excused a failure may be old. A second request may follow a fixed machine.
     is_excuse_new = test.unrequested_at is not None and candidate.request.at - test.unrequested_at < MAX_AGE_OF_EXCUSE
     if test.has_old_failures and not is_excuse_new:
         return False

@@ -1,4 +1,4 @@
-"""Carries out a person's wish to close a merged plan, for the terminal and the dashboard."""
+"""Carries out a person's feedback to close a merged plan, for the terminal and the dashboard."""
 
 from contextlib import suppress
 

@@ -12,13 +12,13 @@ from bot.features.pulls.merging.findings.listing import (
 )
 from bot.features.pulls.merging.findings.repeated_failures import drop_repeated_failures
 from bot.features.pulls.merging.findings.warnings import WordedWarning, word_warnings
-from bot.features.pulls.merging.outside.announcing import add_outside_users, list_problem_keys
-from bot.features.pulls.merging.pins.pin_texts import announce_pins
-from bot.features.pulls.merging.pins.rehearsal_texts import (
+from bot.features.pulls.merging.outside.announcing import add_outside_dependents, list_problem_keys
+from bot.features.pulls.merging.pins.pin_test_install_texts import (
     PinReader,
     list_pin_side_effects,
     name_unshown_side_effects,
 )
+from bot.features.pulls.merging.pins.pin_texts import announce_pins
 from bot.features.pulls.merging.predicting.listing import (
     MergeListing,
 )
@@ -84,7 +84,7 @@ def describe_merge(
     is_landing = request is not None and not request.is_reported and has_unread_landing(item, state)
     is_running = bool(request and request.waiting_pulls) or is_merge_under_way(item, state) or is_landing
     pulls = listing.build_requested_pulls(state, registrations, releases=releases, wait_for_pins=wait_for_pins)
-    pulls = add_outside_users(pulls, state, audience.can_name_repo, registrations)
+    pulls = add_outside_dependents(pulls, state, audience.can_name_repo, registrations)
     if prediction:
         pulls = prediction.add_announcements(pulls)
     scope = MergeScope(

@@ -6,8 +6,8 @@ from bot.features.pulls.merging.request.selection import find_open_pulls, find_p
 from bot.orchestrator.say.audience import Audience
 from bot.runner_api.plan_pulls import ListPlanPulls, PlanPull, PlanPulls
 from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS
-from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.repairs import get_repair_state
+from bot.state.feature_tables.shared_runs import has_state
 from bot.state.model import State
 from bot.state.views import get_issue_ref
 from bot.work.pulls import list_issues_worked_on

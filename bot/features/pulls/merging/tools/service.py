@@ -17,7 +17,7 @@ from bot.features.pulls.merging.comments.report import fetch_comment_report
 from bot.features.pulls.merging.guards.check_summary import fetch_check_summary
 from bot.features.pulls.merging.guards.outages import read_without_failing_repos
 from bot.features.pulls.merging.observed.outdated_copies import fetch_copy_findings
-from bot.features.pulls.merging.outside.announcing import add_outside_users
+from bot.features.pulls.merging.outside.announcing import add_outside_dependents
 from bot.features.pulls.merging.predicting.listing import (
     MergeListing,
     add_observed_findings,
@@ -178,7 +178,7 @@ async def request_merge(
     )
     # A pull request that has come since the list is not merged, so its repository stays outside.
     asked = [requested for requested in listed if _identify_pull(requested, state) in arguments.pulls]
-    pulls = add_outside_users(asked, state, audience.can_name_repo, arguments.offers)
+    pulls = add_outside_dependents(asked, state, audience.can_name_repo, arguments.offers)
     current = {_identify_pull(requested, state): requested for requested in pulls}
     if changed := [shown.item for shown in arguments.pulls if not _is_as_shown(current.get(shown), shown, audience)]:
         raise ListOutdated(changed)

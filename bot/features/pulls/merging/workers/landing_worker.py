@@ -14,10 +14,10 @@ from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
 from bot.state.feature_tables.ci_runs import CI_RUNS, make_repository_item_id
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, has_state
 from bot.state.feature_tables.landings import LANDINGS, BranchHealth, BranchObservation, Landing, list_built_on
 from bot.state.feature_tables.merges import MERGE_REQUESTS, list_pulls_awaiting_merge
 from bot.state.feature_tables.pull_tests import PULL_TESTS
+from bot.state.feature_tables.shared_runs import SHARED_RUN_MEMBERS, has_state
 from bot.state.model import State
 
 
@@ -38,7 +38,7 @@ class LandingWatcher(FeatureWorker):
     async def run(self) -> None:
         context = self._context
         changed = context.watch_state(LANDINGS.of)
-        for table in (MERGE_REQUESTS, CI_RUNS, JOINT_RUN_MEMBERS, PULL_TESTS):
+        for table in (MERGE_REQUESTS, CI_RUNS, SHARED_RUN_MEMBERS, PULL_TESTS):
             context.watch_state(table.of, changed)
         context.watch_state(lambda state: state.head_commits, changed)
         context.watch_state(lambda _: context.is_upgrading, changed)
@@ -103,10 +103,10 @@ class LandingWatcher(FeatureWorker):
 
 def _find_merged_libraries(state: State) -> set[IssueId]:
     """Find the merged pull requests on which runners have built open ones."""
-    joint_pulls = {member.pull for member in JOINT_RUN_MEMBERS.of(state).values() if member.pull}
+    shared_pulls = {member.pull for member in SHARED_RUN_MEMBERS.of(state).values() if member.pull}
     return {
         needed
-        for pull in joint_pulls.union(PULL_TESTS.of(state))
+        for pull in shared_pulls.union(PULL_TESTS.of(state))
         if pull in state.head_commits
         for needed in list_built_on(pull, state)
         if has_state(needed, ItemState.MERGED, state)

@@ -49,8 +49,8 @@ from bot.record.log_text import LogFormatter
 from bot.record.payload import Done
 from bot.record.policy import MergeMethod
 from bot.state.feature_tables.branches import find_base
-from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeCause, MergeNote, MergeStage
+from bot.state.feature_tables.shared_runs import list_pull_members
 from bot.state.model import State
 from bot.state.pending import PendingAction
 from bot.text.issue_commits import disarm_closing_words

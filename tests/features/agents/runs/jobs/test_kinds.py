@@ -11,9 +11,9 @@ from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import JobView
 from bot.record.merge_tests import RepositoryPattern
 from bot.state.feature_tables.claims import CLAIMS, Claim
-from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JointRunMember
 from bot.state.feature_tables.merges import LibraryPin
-from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests, UsedStandIn
+from bot.state.feature_tables.pull_tests import PULL_TESTS, CommitResult, PullTests, UsedUnmergedLibrary
+from bot.state.feature_tables.shared_runs import SHARED_RUN_MEMBERS, SharedRunMember
 from tests.api.caller_harness import AccessHarness, build_agent_rows
 from tests.features.agents.runs.booking_harness import LASTING, PROFILE, SLOT, TOKEN
 from tests.orchestrator.jobs.harness import build_job, build_taker
@@ -27,7 +27,7 @@ BOTH = (API_NAME, WEB_NAME)
     ("repositories", "shared", "gets_code"), [(BOTH, (BOTH,), True), (BOTH, (), False), ((API_NAME,), (BOTH,), False)]
 )
 async def test_reviewer_gets_only_code_that_its_agent_and_the_plans_readers_may_see(repositories, shared, gets_code):
-    rows = (*build_agent_rows(*repositories), (JOINT_RUN_MEMBERS, WEB_ISSUE, JointRunMember(ISSUE, TOKEN)))
+    rows = (*build_agent_rows(*repositories), (SHARED_RUN_MEMBERS, WEB_ISSUE, SharedRunMember(ISSUE, TOKEN)))
     caller = await AccessHarness(build_state(*rows, trust=(BOTH,), share_code=shared)).build_caller()
 
     assert (WEB in list_shareable_repos(caller, ISSUE)) == gets_code
@@ -42,7 +42,7 @@ async def test_agent_gets_no_review_of_a_plan_that_it_cannot_see():
 
 @pytest.mark.parametrize("is_under_repair", [False, True])
 def test_no_pin_moves_while_an_agent_repairs_its_pull_request(is_under_repair):
-    stand_in = UsedStandIn(LibraryPin(WEB, "uv", "web", PinKind.COMMIT), ())
+    stand_in = UsedUnmergedLibrary(LibraryPin(WEB, "uv", "web", PinKind.COMMIT), ())
     result = CommitResult("head", "base", PROFILE, stand_ins=(stand_in,))
     claim = Claim(SLOT, TOKEN, LASTING, NOW, pull=PULL if is_under_repair else None)
     state = build_state((PULL_TESTS, PULL, PullTests((result,))), (CLAIMS, ISSUE, claim))

@@ -10,11 +10,11 @@ from bot.basics.vocabulary import ItemKind, ItemState, PinKind, PinStage
 from bot.features.agents.runs.pin_facts import PinsHeldUp
 from bot.features.agents.runs.service.jobs.merge_tests import MergeTestJobs
 from bot.features.agents.runs.service.jobs.pins import PinJobs
-from bot.features.agents.runs.service.rehearsal_results import read_tried_locks
+from bot.features.agents.runs.service.pin_test_install_results import read_tried_locks
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import JobView
 from bot.record.merge_tests import RepositoryPattern
-from bot.record.pins import KeptPin, PinRehearsal
+from bot.record.pins import KeptPin, PinTestInstall
 from bot.runner_api.merge_tests import ReportedFiles, ReportMergeTest
 from bot.runner_api.pins import LockPatches, PassedTests, PinTarget, ReportPins
 from bot.state.feature_tables.claims import CLAIMS, Claim
@@ -35,7 +35,7 @@ from bot.state.feature_tables.pull_tests import (
     CommitResult,
     PinObstacle,
     PullTests,
-    UsedStandIn,
+    UsedUnmergedLibrary,
     find_pin_obstacle,
     find_pin_stage,
 )
@@ -49,7 +49,7 @@ pytestmark = pytest.mark.anyio
 REQUEST_ENTRY = 50
 LIBRARY_PULL = WEB_ISSUE
 PIN = LibraryPin(WEB, "uv", "web", PinKind.COMMIT)
-STOOD_IN = CommitResult("head", "base", PROFILE, stand_ins=(UsedStandIn(PIN, (LIBRARY_PULL,)),))
+STOOD_IN = CommitResult("head", "base", PROFILE, stand_ins=(UsedUnmergedLibrary(PIN, (LIBRARY_PULL,)),))
 PIN_LEASE = Lease("lease", build_job(), build_taker(PROFILE))
 REPORT = ReportMergeTest(PROFILE, "acme/api#9", REQUEST_ENTRY, "passed", ReportedFiles(API, ("base", "head"), "tree"))
 
@@ -200,7 +200,7 @@ async def test_runner_may_keep_a_pin_only_for_a_request_that_does_not_wait(rows,
 async def test_lock_files_that_a_token_has_reported_go_to_no_other_agent(change, is_given):
     kind, caller, lease = await lease_merge_test()
     await kind.record_result(
-        caller, lease, structs.replace(REPORT, rehearsal=PinRehearsal(), tried_locks=LockPatches("patch"))
+        caller, lease, structs.replace(REPORT, rehearsal=PinTestInstall(), tried_locks=LockPatches("patch"))
     )
     [test] = (call.test for call in kind.calls.submitted)
     assert test.remote_agent == caller.holder.agent

@@ -34,8 +34,8 @@ class Person:
                 self._repair(step, item)
             case StepKind.MERGE | StepKind.CLOSE:
                 self._merge(*find_command(step.words, "merge")[1:])
-            case StepKind.MEND:
-                self._mend(step, item)
+            case StepKind.FIX:
+                self._fix(step, item)
             case StepKind.UNBLOCK:
                 self._unblock(step.words, item)
             case _:
@@ -56,7 +56,7 @@ class Person:
         else:
             assert output.exit_code == 0, f"The advised command fails: {output}"
 
-    def _mend(self, step, item):
+    def _fix(self, step, item):
         world = self._world
         options = ()
         if "never started" in step.reason and self._dice.random() < 0.5:

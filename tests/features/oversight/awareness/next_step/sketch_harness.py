@@ -213,9 +213,9 @@ def take_step(sketch, step):
             return _pass_turn(sketch, step.turns[0])
         case StepKind.REPAIR:
             return _change_pull(sketch, step.item, repair=TurnCause.QUEUED)
-        case StepKind.MEND if step.is_harm:
+        case StepKind.FIX if step.is_harm:
             return replace(sketch, is_harmed=False)
-        case StepKind.MEND:
+        case StepKind.FIX:
             return _change_pull(sketch, step.item, flaw="")
         case StepKind.MERGE if step.item == PLAN:
             return replace(sketch, is_requested=True)

@@ -57,7 +57,7 @@ class Story:
                 self._wait(step)
                 continue
             # A new commit needs a merge and checks of its own.
-            heads = self.world.list_heads() if step.kind in (StepKind.MERGE, StepKind.MEND) else ()
+            heads = self.world.list_heads() if step.kind in (StepKind.MERGE, StepKind.FIX) else ()
             occasion = (sum_up(step), step.reason, heads, self.world.count_events())
             assert occasion not in taken, "The step comes again, although nothing else has happened."
             taken.add(occasion)

@@ -34,7 +34,7 @@ CASES = {
     StepKind.APPROVE: start_batch,
     StepKind.UNBLOCK: lambda: finish_issue(Flaw.QUESTION),
     StepKind.REPAIR: lambda: finish_issue(Flaw.OBJECTION),
-    StepKind.MEND: lambda: finish_issue(can_ci_start=False),
+    StepKind.FIX: lambda: finish_issue(can_ci_start=False),
     StepKind.MERGE: finish_issue,
     StepKind.CLOSE: merge_by_hand,
     StepKind.WAIT: start_plan,

@@ -98,7 +98,7 @@ def test_pull_request_of_a_closed_issue_is_among_the_needs_if_its_ci_does_not_st
 
     world.do(acts.CloseIssue, *world.issues)
 
-    assert story.look().kind is StepKind.MEND
+    assert story.look().kind is StepKind.FIX
 
 
 def test_no_agent_is_promised_for_a_repair_once_the_author_may_not_write(monkeypatch, tmp_path):

@@ -12,7 +12,7 @@ from bot.config.research import build_sandbox_research_settings
 from bot.features.plans.drafts.research.shell import SECONDS_PER_DAY, PaperServices
 from bot.lab.sandbox import shell
 from bot.lab.sandbox.papers.catalogue import Work
-from bot.lab.sandbox.papers.stand_ins import StandIns
+from bot.lab.sandbox.papers.fakes import FakePaperServices
 from bot.lab.sandbox.world import World
 from bot.orchestrator.runtime.paper_library import PaperLibrary
 from tests.replica.harness import build_seeded_store
@@ -24,7 +24,7 @@ class ResearchHarness:
     now = 0.0
     """The virtual time in seconds."""
     library: PaperLibrary
-    stand_ins: StandIns
+    stand_ins: FakePaperServices
 
     async def sleep(self, seconds: float) -> None:
         """Advance the virtual clock instead of waiting."""

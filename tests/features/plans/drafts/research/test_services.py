@@ -12,7 +12,7 @@ from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import Language
 from bot.config.research import ResearchSettings, build_sandbox_research_settings, read_research_settings
 from bot.config.variables import read_variables_with_defaults
-from bot.features.plans.drafts.proposal_check import find_text_flaw
+from bot.features.plans.drafts.comment_check import find_text_flaw
 from bot.features.plans.drafts.research import shell
 from bot.features.plans.drafts.research.bibliography import build_bibliography
 from bot.features.plans.drafts.research.matcher import ReferenceStatus

@@ -27,7 +27,7 @@ from bot.state.feature_tables.branches import find_base
 from bot.state.feature_tables.consent import find_request_wait
 from bot.state.feature_tables.merge_tests import HEAD_TEST_REQUESTS, MergeTest, find_head_test_request
 from bot.state.feature_tables.merges import MergeTestRequest, RequestedPull
-from bot.state.feature_tables.pin_rehearsals import list_tried_heads
+from bot.state.feature_tables.pin_test_installs import list_tried_heads
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.work.requests import list_test_requests
 

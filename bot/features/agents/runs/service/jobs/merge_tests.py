@@ -11,7 +11,7 @@ from bot.features.agents.runs.jobs.moving_merges import list_moving_pulls
 from bot.features.agents.runs.merge_test_facts import MergeTestCalled
 from bot.features.agents.runs.service.commit_results import build_unchecked_commands
 from bot.features.agents.runs.service.jobs.kind import JobKind
-from bot.features.agents.runs.service.rehearsal_results import add_rehearsal, read_tried_locks
+from bot.features.agents.runs.service.pin_test_install_results import add_test_install, read_tried_locks
 from bot.features.pulls.merging.request.dependencies import list_issues_of_pull
 from bot.features.pulls.merging.testing.testers import MERGE_TEST_KIND, describe_test_job, map_due_tests
 from bot.findings.foreign_commits import build_foreign_commit, digest_doubts, has_foreign_commits, list_runner_commits
@@ -20,8 +20,8 @@ from bot.findings.stored import list_pull_findings
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView, Readiness, TestedCommands
 from bot.record.codec import encode_document
-from bot.record.looks import COPY_PROFILE
 from bot.record.merge_tests import find_pattern
+from bot.record.previews import COPY_PROFILE
 from bot.record.proof import CommitProof, clean_proof
 from bot.record.reverts import REVERT_PROFILE
 from bot.record.text import Text
@@ -37,8 +37,8 @@ from bot.state.feature_tables.merge_tests import (
     list_tests_of_head,
 )
 from bot.state.feature_tables.merges import MergeTestRequest, RequestedPull
-from bot.state.feature_tables.pin_rehearsals import select_off_base_pulls
-from bot.state.feature_tables.pull_tests import get_pull_tests, list_stand_ins
+from bot.state.feature_tables.pin_test_installs import select_off_base_pulls
+from bot.state.feature_tables.pull_tests import get_pull_tests, list_unmerged_libraries
 from bot.state.feature_tables.repair_causes import find_issue_for_repair
 from bot.state.feature_tables.run_requests import find_script
 from bot.work.requests import list_merge_requests
@@ -94,7 +94,7 @@ class MergeTestJobs(JobKind[types.ReportMergeTest]):
         """Return ``test`` with its base: that of the merge which waits for it, or else the one that ecos has read."""
         if due := map_due_tests(caller.state).get(pull):
             _, requested, test_request = due
-            missed = None if test.rehearsal else test_request.missed_base  # Only passed tests lead to a rehearsal.
+            missed = None if test.rehearsal else test_request.missed_base  # Only passed tests lead to a test install.
             had_sibling = missed is not None and any(files.repo == missed.pull.repo for files in test.files)
             return replace(test, base=requested.base_digest, missed_base=missed if had_sibling else None)
         return replace(test, base=find_base(pull, caller.state))
@@ -145,7 +145,7 @@ def build_test_job(
         issues=tuple(sorted(item.number for item in items if item.repo == pull.repo)),
         pinned_libraries=tuple(sorted(libraries & caller.sees)),
         order=number,
-        has_unmoved_pins=bool(list_stand_ins(pull, requested.head, state)),
+        has_unmoved_pins=bool(list_unmerged_libraries(pull, requested.head, state)),
         keeps_pins=bool(requested.rehearsal and requested.rehearsal.do_old_pins_pass and not requested.awaits_pins),
         awaits_pins=requested.awaits_pins,
         tried_locks=read_tried_locks(pull, caller),
@@ -207,7 +207,7 @@ def _build_test(
             has_unchecked_files = bool(proof.files.unchecked)
             test = replace(test, has_unchecked_files=has_unchecked_files, lacks_python=bool(proof.files.missing_python))
         test = replace(test, doubts=_list_new_doubts(pull, test, proof, caller))
-    test, locks = add_rehearsal(test, report, calls, caller, pull)
+    test, locks = add_test_install(test, report, calls, caller, pull)
     if test.rehearsal:
         libraries = (IssueId(RepoId(head.repository_id), head.number) for head in job.heads[:-1])
         test = replace(test, off_base_pulls=select_off_base_pulls(libraries, caller.state))

@@ -10,8 +10,8 @@ from bot.features.agents.runs.jobs.moving_merges import list_moving_pulls
 from bot.features.agents.runs.pin_facts import PinsCalled
 from bot.features.agents.runs.service.commit_results import build_commit_result
 from bot.features.agents.runs.service.jobs.kind import JobKind
+from bot.features.agents.runs.service.pin_test_install_results import read_tried_locks
 from bot.features.agents.runs.service.questions import get_item_language
-from bot.features.agents.runs.service.rehearsal_results import read_tried_locks
 from bot.features.pulls.merging.request.dependencies import list_issues_of_pull
 from bot.orchestrator.jobs.board import Lease
 from bot.orchestrator.jobs.job import Job, JobView, Readiness
@@ -22,7 +22,7 @@ from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.landings import is_held_by_library_branch
 from bot.state.feature_tables.merges import find_merge_request, is_awaiting_merge
-from bot.state.feature_tables.pin_rehearsals import find_last_rehearsal
+from bot.state.feature_tables.pin_test_installs import find_last_test_install
 from bot.state.feature_tables.pull_tests import (
     CommitResult,
     MovedPin,
@@ -31,7 +31,7 @@ from bot.state.feature_tables.pull_tests import (
     find_pin_obstacle,
     find_pin_result,
     find_pin_stage,
-    find_result_with_stand_ins,
+    find_result_with_unmerged_libraries,
     get_pull_tests,
     is_pinning_finished,
 )
@@ -72,7 +72,7 @@ class PinJobs(JobKind[types.ReportPins]):
                 awaited_since=_find_start_of_wait(pull, result, state),
             )
         for _, requested in list_moving_pulls(state, view.now):
-            coming = find_result_with_stand_ins(requested.pull, requested.head, state)
+            coming = find_result_with_unmerged_libraries(requested.pull, requested.head, state)
             if coming and _find_due_pins(requested.pull, state) is None:
                 job = describe_pull_job(self.name, requested.pull, coming.profile, state)
                 yield replace(job, readiness=Readiness.COMING)
@@ -110,7 +110,7 @@ class PinJobs(JobKind[types.ReportPins]):
 def _find_due_pins(pull: IssueId, state: State) -> tuple[str, PinStage, CommitResult] | None:
     """Return the head of ``pull``, its stage and its last result with stand-ins, if a runner must look at its pins."""
     head = _find_newest_head(pull, state)
-    result = find_result_with_stand_ins(pull, head, state)
+    result = find_result_with_unmerged_libraries(pull, head, state)
     if result is None or pull not in state.head_commits or is_held_by_library_branch(pull, state):
         return None
     if pull in AGENT_RUNS.of(state) and not is_awaiting_merge(pull, state):
@@ -125,7 +125,7 @@ def _find_start_of_wait(pull: IssueId, result: CommitResult, state: State) -> In
     """Return the time of the request that waits to merge ``pull``, or else that of its last library's merge."""
     if is_awaiting_merge(pull, state) and (merge := find_merge_request(pull, state)):
         return merge[0].at
-    needed_pulls = (needed for stand_in in result.stand_ins for needed in stand_in.pulls)
+    needed_pulls = (needed for unmerged_library in result.stand_ins for needed in unmerged_library.pulls)
     return max((state.in_state_since.get(needed, Instant(0)) for needed in needed_pulls), default=Instant(0))
 
 
@@ -155,18 +155,18 @@ def _build_job(pull: IssueId, head: str, stage: PinStage, result: CommitResult, 
     named_releases = _map_named_releases(pull, state)
     libraries = (
         types.PinJobLibrary(
-            repository=str(state.repositories[stand_in.pin.repo].snapshot.name),
-            id=stand_in.pin.repo,
-            pull_requests=tuple(needed.number for needed in stand_in.pulls),
-            release=named_releases.get(stand_in.pin.repo, ""),
-            tested_commit=dict(result.siblings).get(stand_in.pin.repo, ""),
+            repository=str(state.repositories[unmerged_library.pin.repo].snapshot.name),
+            id=unmerged_library.pin.repo,
+            pull_requests=tuple(needed.number for needed in unmerged_library.pulls),
+            release=named_releases.get(unmerged_library.pin.repo, ""),
+            tested_commit=dict(result.siblings).get(unmerged_library.pin.repo, ""),
         )
-        for stand_in in result.stand_ins
-        if stand_in.pin.repo in state.repositories
+        for unmerged_library in result.stand_ins
+        if unmerged_library.pin.repo in state.repositories
     )
     issues = (issue for issue in list_issues_of_pull(pull, state) if issue.repo == pull.repo)
     results = get_pull_tests(pull, state).results
-    rehearsal = find_last_rehearsal(pull, head, state)
+    test_install = find_last_test_install(pull, head, state)
     return types.PinJob(
         pull_request=f"{repository}#{pull.number}",
         repository=str(repository),
@@ -182,7 +182,7 @@ def _build_job(pull: IssueId, head: str, stage: PinStage, result: CommitResult, 
         finished_commits=tuple(other.commit for other in results if is_pinning_finished(pull, other, state)),
         is_awaited=is_awaiting_merge(pull, state),
         accepts_old_pins=are_old_pins_accepted(pull, state),
-        have_old_pins_failed=rehearsal is not None and rehearsal.do_old_pins_pass is False,
+        have_old_pins_failed=test_install is not None and test_install.do_old_pins_pass is False,
         tried_locks=read_tried_locks(pull, caller),
     )
 

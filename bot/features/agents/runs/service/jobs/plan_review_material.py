@@ -4,14 +4,14 @@ from bot.api.caller import Caller
 from bot.basics.errors import Outage
 from bot.basics.record import Record, replace
 from bot.basics.vocabulary import IssueId, RepoId
-from bot.features.agents.proposals.passages.whole_plan import get_plan_version, read_plan_version
 from bot.features.agents.runs.service.issue_text import is_text_trusted
+from bot.features.agents.split_drafts.passages.whole_plan import get_plan_version, read_plan_version
 from bot.record.readings import ReadingCheckout
 from bot.runner_api.plan_reviews import PlanIssue
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
-from bot.state.feature_tables.joint_runs import find_joined_pull, list_run_members
 from bot.state.feature_tables.plan_reviews import PlanReview
 from bot.state.feature_tables.reverts import is_revert_plan
+from bot.state.feature_tables.shared_runs import find_joined_pull, list_run_members
 from bot.state.model import State
 from bot.state.own_texts import is_copy_of_given_plan
 from bot.state.views import get_issue_ref

@@ -1,4 +1,4 @@
-"""Lists the complete joint runs that lack a review, begins each review, and takes its result."""
+"""Lists the complete shared runs that lack a review, begins each review, and takes its result."""
 
 import json
 from collections.abc import Iterator
@@ -6,13 +6,13 @@ from collections.abc import Iterator
 from bot.api.caller import Caller
 from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, ItemState
-from bot.features.agents.proposals.facts import SPLITS
 from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.runs.plan_review import completion, rules
 from bot.features.agents.runs.plan_review.facts import PLAN_REVIEW_KIND, PlanReviewCalled, PlanReviewReported
 from bot.features.agents.runs.service.jobs import plan_review_material as material
 from bot.features.agents.runs.service.jobs.kind import JobKind
 from bot.features.agents.runs.service.questions import get_item_language
+from bot.features.agents.split_drafts.facts import SPLITS
 from bot.features.pulls.merging.findings.reviewed_heads import is_outdated, list_open_heads
 from bot.findings.stored import read_pull_proofs
 from bot.orchestrator.jobs.board import Lease
@@ -26,8 +26,8 @@ from bot.state.feature_tables.accounts import find_job_booking, get_profile_acco
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branch_inspections import is_head_unread
 from bot.state.feature_tables.consent import Consent
-from bot.state.feature_tables.joint_runs import JOINT_RUNS, has_state, list_pull_members
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview, PlanReviewStage, PullHeads
+from bot.state.feature_tables.shared_runs import SHARED_RUNS, has_state, list_pull_members
 from bot.state.model import State
 from bot.state.views import get_issue_ref
 from bot.work.requests import list_plan_requests
@@ -46,7 +46,7 @@ class PlanReviewJobs(JobKind[ModelReview]):
 
     def list_jobs(self, view: JobView) -> Iterator[Job]:
         state = view.state
-        for plan in sorted(JOINT_RUNS.of(state)):
+        for plan in sorted(SHARED_RUNS.of(state)):
             if not can_work_go_on(plan, state):
                 continue
             heads = list_open_heads(plan, state)

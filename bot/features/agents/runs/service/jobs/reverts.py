@@ -15,8 +15,8 @@ from bot.orchestrator.jobs.pull_jobs import describe_pull_job
 from bot.runner_api.drops import ReportRevert, RevertJob
 from bot.state.feature_tables.branch_inspections import get_branch_inspection
 from bot.state.feature_tables.drops import DROPS, DropStage, IssueDrop, is_drop_pending
-from bot.state.feature_tables.joint_runs import has_state, list_pull_members
 from bot.state.feature_tables.repair_causes import list_repair_causes
+from bot.state.feature_tables.shared_runs import has_state, list_pull_members
 from bot.state.model import State
 from bot.work.requests import list_test_requests
 

@@ -2,14 +2,14 @@
 
 from typing import Any
 
+from bot.features.agents.runs.service.jobs.dependent_tests import DependentTestJobs
 from bot.features.agents.runs.service.jobs.head_tests import HeadTestJobs
 from bot.features.agents.runs.service.jobs.kind import JobKind
 from bot.features.agents.runs.service.jobs.merge_tests import MergeTestJobs
-from bot.features.agents.runs.service.jobs.pin_rehearsals import PinRehearsalJobs
+from bot.features.agents.runs.service.jobs.pin_test_installs import PinTestInstallJobs
 from bot.features.agents.runs.service.jobs.pins import PinJobs
 from bot.features.agents.runs.service.jobs.plan_reviews import PlanReviewJobs
 from bot.features.agents.runs.service.jobs.reverts import RevertJobs
-from bot.features.agents.runs.service.jobs.user_tests import UserTestJobs
 from bot.features.agents.runs.service.jobs.verdicts import VerdictJobs
 
 JOB_KINDS: tuple[type[JobKind[Any]], ...] = (
@@ -17,8 +17,8 @@ JOB_KINDS: tuple[type[JobKind[Any]], ...] = (
     RevertJobs,
     PinJobs,
     MergeTestJobs,
-    UserTestJobs,
-    PinRehearsalJobs,
+    DependentTestJobs,
+    PinTestInstallJobs,
     PlanReviewJobs,
     HeadTestJobs,
 )

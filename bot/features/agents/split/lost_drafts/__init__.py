@@ -1,0 +1,1 @@
+"""Tells people of a draft that the log has lost, as in a restore from a backup."""

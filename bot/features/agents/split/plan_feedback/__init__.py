@@ -1,0 +1,1 @@
+"""Brings feedback for a plan to the planner, and from there to the issues concerned or into a draft."""
