@@ -205,8 +205,8 @@ def _start_watching_policy_file(stack: AsyncExitStack, bot: Bot) -> None:
     """
     file = bot.settings.policy_file
     if bot.group is None and file is not None and file.is_file():
-        bot.supervisor.keep_running("policy file", PolicyFileWatcher(bot.replica, file))
-        stack.push_async_callback(bot.supervisor.stop_parts, "policy file")
+        bot.supervisor.keep_running("ecosystem.yml", PolicyFileWatcher(bot.replica, file))
+        stack.push_async_callback(bot.supervisor.stop_parts, "ecosystem.yml")
 
 
 def _list_essential_tasks(bot: Bot) -> Iterator[tuple[str, Coroutine[None, None, None]]]:

@@ -59,7 +59,7 @@ def version_command() -> None:
     """Print the versions of ecos, of its fold and its rules, and of Python.
 
     The fold is the code that computes the state from the log, and the rules decide what ecos does. Their versions
-    tell whether two installations can share a ledger.
+    tell whether two installations can share a database.
     """
     python = platform.python_version()
     versions = {"ecos": __version__, "fold": FOLD_VERSION, "rules": RULES_VERSION, "python": python}

@@ -10,11 +10,11 @@ AGENT_SETTINGS_HINT = (
 )
 
 USAGES = {
-    "split": "SENTENCE|FILE|ITEM [WISH]",
+    "split": "SENTENCE|FILE|ITEM [FEEDBACK]",
     "approve": "[DRAFT]",
     "reject": "[DRAFT] [REASON]",
     "stop": "ITEM",
-    "repair": "ITEM [WORDS]",
+    "repair": "ITEM [FEEDBACK]",
     "plan": "ITEM",
     "track": "ITEM",
     "untrack": "ITEM",
@@ -31,10 +31,10 @@ USAGES = {
 
 DESCRIPTIONS = {
     "split": """
-        Propose the issues that the plan ITEM lacks, with their dependencies.
+        Draft the issues that the plan ITEM lacks, with their dependencies.
 
-        No issue is filed until you accept the proposal with `ecos approve`. To change an open proposal, add a
-        WISH in your own words: a language model then revises it.
+        No issue is filed until you approve the draft with `ecos approve`. To change an open draft, add
+        FEEDBACK in your own words: a language model then revises it.
 
         In place of ITEM you can name a FILE with a plan: a local path, REPO:PATH, or its URL on GitHub. ecos
         then creates a master issue from the file, or updates the one that it created before.
@@ -43,22 +43,23 @@ DESCRIPTIONS = {
         you change them, and creates the master issue. Without a planner, each repository gets the sentence.
     """,
     "approve": """
-        Accept a proposal of ecos that waits for a person.
+        Approve a draft of ecos.
 
-        If it proposes issues, ecos files them. Any other proposal is written into the description of its
-        issue. DRAFT is the id that `ecos drafts` shows. You can leave it out if only one proposal is open.
+        If it is a draft of issues, ecos files them. Any other draft is written into the description of its
+        issue. DRAFT is the id that `ecos drafts` shows. You can leave it out if only one draft is open.
 
         For issues, it first shows the agent, its limits and test commands, and what would stop the work or the
-        merge. On a terminal, it also tests the base branches, and asks whether the issues run together.
+        merge. On a terminal, it also tests the base branches, and asks whether you want one pull request per
+        repository.
     """,
     "reject": """
-        Discard a proposal of ecos that waits for a person.
+        Discard a draft of ecos.
 
-        DRAFT is the id that `ecos drafts` shows. You can leave it out if only one proposal is open. You can add a
+        DRAFT is the id that `ecos drafts` shows. You can leave it out if only one draft is open. You can add a
         REASON in your own words.
     """,
     "drafts": """
-        List the proposals that await approval, each with its id. Also list the sections of issues that ecos keeps
+        List the drafts that await approval, each with its id. Also list the sections of issues that ecos keeps
         up to date.
     """,
     "stop": """
@@ -72,14 +73,14 @@ DESCRIPTIONS = {
     "repair": """
         Have an agent repair ITEM, a pull request or one of its issues.
 
-        Say in your own WORDS what the agent should change. If ITEM is a plan, its planner sends them to the issues
-        concerned, proposes new issues, or replies.
+        FEEDBACK says what the agent should change. If ITEM is a plan, its planner sends that to the issues
+        concerned, drafts new issues, or replies.
 
-        On a pull request that a person opened, the agent also resolves conflicts and mends what newly fails, in one
+        On a pull request that a person opened, the agent also resolves conflicts and fixes what newly fails, in one
         new commit. Each later repair needs this command again.
     """,
     "plan": """
-        Show where the plan ITEM is, what to do next, and which of its issues need a look.
+        Show where the plan ITEM is, what to do next, and which of its issues are worth a look.
 
         The pull requests are listed in the order in which they can merge. If ITEM is a pull request, they are those
         around that one. A pipe gets the whole review.
@@ -116,7 +117,7 @@ DESCRIPTIONS = {
         Undo the last change that ecos made at ITEM, if it is at most a day old.
 
         To choose among several changes, name its KIND: link, label, section, updates, summary, changelog,
-        findings, bibliography, lines, split, sub-issue, dependency or adopt. OTHER is the item at the other end
+        findings, bibliography, lines, split, sub-issue, dependency or `adopt`. OTHER is the item at the other end
         of a link.
     """,
     "silence": """
@@ -136,7 +137,7 @@ DESCRIPTIONS = {
         --stop ends these comments.
     """,
     "docs": """
-        Propose a section for the description of the issue ITEM. Nothing changes there until you run `ecos
+        Draft a section for the description of the issue ITEM. Nothing changes there until you run `ecos
         approve`.
 
         KIND says what the section holds. --link-theory compares the plan with its work, and searches for work that

@@ -55,7 +55,7 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
         Entry("status", "Show the progress of all plans, or of one", "plans", ("'api#12'", "", "--since 7d", "--all")),
         Entry(
             "split",
-            "Propose the issues that a plan lacks",
+            "Draft the issues that a plan lacks",
             COMMENT_COMMANDS_MODULE,
             (
                 '"add dark mode to web and api"',
@@ -65,7 +65,7 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
                 "cards.md --repository api",
             ),
         ),
-        Entry("approve", "Accept a proposal, such as a plan's issues", COMMENT_COMMANDS_MODULE, ("1f0c7a2e",)),
+        Entry("approve", "Approve a draft, such as a plan's issues", COMMENT_COMMANDS_MODULE, ("1f0c7a2e",)),
         Entry(
             "ready",
             "List the issues that can start now",
@@ -101,14 +101,14 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
             ("'web#8'", "'web#8' round half to even"),
         ),
         Entry("plan", "Review a plan's work, in merge order", COMMENT_COMMANDS_MODULE, ("'api#12'", "'api#12' --all")),
-        Entry("drop", "Give up a plan, or one issue's work", "plans", ("'web#7'",)),
+        Entry("drop", "Abandon a plan, or one issue's work", "plans", ("'web#7'",)),
         Entry(
             "merge",
             "Merge a pull request, or a whole plan",
             "plans",
             ("'api#12'", "'web#8' --yes", "'api#12' --cancel"),
         ),
-        Entry("revert", "Take back a merged pull request or plan", "plans", ("'api#12'", "'web#8' --yes")),
+        Entry("revert", "Revert a merged pull request or plan", "plans", ("'api#12'", "'web#8' --yes")),
         Entry("why", "Explain where an item's links come from", "plans", ("'web#7'",)),
         Entry("doctor", "Check the set-up, and say what to fix", "doctor.command", ("", "--all")),
     ),
@@ -146,7 +146,7 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
             COMMENT_COMMANDS_MODULE,
             ("'api#12' from 'web#7'", "'api#12' as depends-on from 'web#7'"),
         ),
-        Entry("orders", "List or end the changes that are repeated", "plans", ("", "--end 'api#12'")),
+        Entry("orders", "List or end the recurring changes", "plans", ("", "--end 'api#12'")),
         Entry("graph", "Draw an item with its links, or who uses whom", "plans", ("'api#12' --out plan.svg",)),
         Entry("check", "Say what a pull request waits for, without a running bot", "plans", ("'acme/web#8'",)),
         Entry(
@@ -178,16 +178,16 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
         ),
     ),
     "Drafts": (
-        Entry("drafts", "List the proposals that await approval", COMMENT_COMMANDS_MODULE, ("",)),
+        Entry("drafts", "List the drafts that await approval", COMMENT_COMMANDS_MODULE, ("",)),
         Entry(
             "reject",
-            "Discard a proposal",
+            "Discard a draft",
             COMMENT_COMMANDS_MODULE,
             ("1f0c7a2e", "1f0c7a2e the second item is not done"),
         ),
         Entry(
             "docs",
-            "Propose a section for an issue, such as a summary or a changelog",
+            "Draft a section for an issue, such as a summary or a changelog",
             COMMENT_COMMANDS_MODULE,
             (
                 "--summary --issue 'api#12'",
@@ -278,8 +278,8 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
         Entry("leave", "Remove all that ecos has put on GitHub", "admin", ("",)),
     ),
     "Stored data": (
-        Entry("backup", "Back up the ledger (the database of ecos) and the settings", "admin.log", ("backup.sqlite",)),
-        Entry("erase", "Erase stored texts from the ledger permanently", "admin", ("'web#7'",)),
+        Entry("backup", "Back up the database and the settings", "admin.log", ("backup.sqlite",)),
+        Entry("erase", "Erase stored texts from the database permanently", "admin", ("'web#7'",)),
         Entry(
             "parked",
             "List, retry or drop the webhooks that ecos could not handle",

@@ -43,7 +43,7 @@ OPTIONAL_GRANTS = frozenset(
 without them.
 """
 EFFECT_IF_MISSING: Mapping[str, str] = {
-    "metadata: read": "nobody's rights are known, so no command works",
+    "metadata: read": "nobody's access is known, so no command works",
     "issues: write": "nothing is written on issues",
     "pull_requests: write": "nothing is written on pull requests, and comments on their code are not read",
     "issues": "new and edited issues are not noticed",

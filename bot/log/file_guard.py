@@ -111,7 +111,7 @@ class FileGuard:
             # SQLite would apply a write-ahead log that is left to whatever file is at the path.
             db.wal_checkpoint(mode=apsw.SQLITE_CHECKPOINT_TRUNCATE)
         except (apsw.Error, OSError) as error:
-            structlog.get_logger().error("the ledger could not be rescued", why=str(error))
+            structlog.get_logger().error("the database could not be rescued", why=str(error))
 
     @property
     def _is_file_replaced(self) -> bool:
@@ -127,7 +127,7 @@ class FileGuard:
             return f"{path.parent} was deleted or moved while ecos ran: put it back, or restore a backup"
         return (
             f"{path} was deleted or replaced while ecos ran, and ecos saves its log as {get_rescue_path(path)}: "
-            f"rename that to {path.name} to go on with it. Without it, ecos forgets its adoption, "
+            f"rename that to {path.name} to go on with it. Without it, ecos forgets `ecos adopt`, "
             "claims and linking commands"
         )
 

@@ -58,7 +58,7 @@ class WriterLock:
         try:
             self._lock = FileLock(ledger.with_name(ledger.name + ".lock"))
         except BlockingIOError as error:
-            raise Misconfigured(f"{ledger}: another ecos is writing this ledger; stop it first") from error
+            raise Misconfigured(f"{ledger}: another ecos is writing this database; stop it first") from error
         except OSError as error:
             raise Misconfigured(
                 f"{ledger}: cannot be written here ({error.strerror}): name another folder in ECOS_DATA_DIR"
@@ -102,7 +102,7 @@ def open_reader(path: Path, vfs: str | None) -> apsw.Connection:
         _reject_foreign_database(db, path)
         db.pragma("cache_size", _READER_CACHE_PAGES)
         if not db.table_exists("main", "meta"):
-            raise Misconfigured(f"{path}: an empty file, not a ledger: {_RESTORE_ADVICE}")
+            raise Misconfigured(f"{path}: an empty file, not a database: {_RESTORE_ADVICE}")
     return db
 
 
@@ -168,7 +168,7 @@ def describe_read_error(error: Exception) -> str:
     """Return a message that says what is wrong with a ledger that cannot be read, and what to do."""
     match error:
         case apsw.NotADBError():
-            return f"not a ledger of ecos, nor any database: {_DATA_DIR_ADVICE}"
+            return f"not a database of ecos, nor of SQLite: {_DATA_DIR_ADVICE}"
         case apsw.CorruptError() | TypeError() | ValueError():  # a torn row can hold anything
             return f"damaged, or a copy that is cut off: {_RESTORE_ADVICE}"
         case _:
@@ -207,7 +207,7 @@ def _reject_foreign_database(db: apsw.Connection, path: Path) -> None:
     if not db.pragma("schema_version"):
         return
     if db.pragma("application_id") != APPLICATION_ID:
-        raise Misconfigured(f"{path}: not a ledger of ecos: {_DATA_DIR_ADVICE}")
+        raise Misconfigured(f"{path}: not a database of ecos: {_DATA_DIR_ADVICE}")
     version = db.execute("SELECT value FROM meta WHERE name = 'schema'").get
     if not isinstance(version, int) or version > SCHEMA_VERSION:
         raise NewerLedger(f"{path} was", f"schema {version}, this one knows {SCHEMA_VERSION}")

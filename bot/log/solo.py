@@ -53,7 +53,7 @@ class SoloLog:
         if not batch:
             return ()
         if self._waiting_proposals + len(batch) > MAX_WAITING_PROPOSALS:
-            raise Overloaded(f"{self._waiting_proposals} proposals wait for the disk; ask again")
+            raise Overloaded(f"{self._waiting_proposals} writes wait for the disk; ask again")
         return await self._submit_proposals(writer, tuple(batch), size)
 
     def follow_entries(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:

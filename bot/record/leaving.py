@@ -27,7 +27,7 @@ class LeaveThreadRequested(FeatureInbound):
     reactions: tuple[tuple[CommentId | None, Reaction], ...] = ()
 
     def describe(self, log: LogFormatter) -> str:
-        return f"the operator had ecos leave {log.format_item(self.item)}"
+        return f"`ecos leave` was run for {log.format_item(self.item)}"
 
 
 @kind("delete-replies")

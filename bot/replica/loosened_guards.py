@@ -21,7 +21,7 @@ def describe_loosened_guards(before: Policy, after: Policy) -> Iterator[str]:
     if any(group not in before.share_code for group in after.share_code):
         yield "`share_code` has a new or changed group: its repositories may now show each other's code"
     if after.merge and not before.merge:
-        yield "merging is on now: ecos merges pull requests when somebody with write rights asks"
+        yield "merging is on now: ecos merges pull requests when somebody with write access asks"
     if after.delete_branches and not before.delete_branches:
         yield "`delete_branches` is on now: ecos deletes a runner's branch once its pull request is merged"
     for base in after.base_branches:
@@ -31,7 +31,7 @@ def describe_loosened_guards(before: Policy, after: Policy) -> Iterator[str]:
         if all(base.repo.casefold() != other.repo.casefold() for other in after.base_branches):
             yield f"new work in {base.repo} now starts from its default branch, and merges into it"
     if after.test_pull_requests and not before.test_pull_requests:
-        yield "`test_pull_requests` is on now: a runner runs the code that people with write rights push"
+        yield "`test_pull_requests` is on now: a runner runs the code that people with write access push"
     if after.trust_same_readers and not before.trust_same_readers:
         yield "`trust_same_readers` is on now: private repositories may show each other's items"
     if after.close_issues and not before.close_issues:

@@ -34,7 +34,7 @@ class PolicyFileWatcher:
                 await self._reload_policy()
             except Misconfigured as error:
                 self.was_refused = True
-                log.warning("the last good policy stays in force", error=str(error))
+                log.warning("the last good ecosystem.yml stays in force", error=str(error))
             self.fault = None
 
     async def _reload_policy(self) -> None:
@@ -46,8 +46,8 @@ class PolicyFileWatcher:
         await self.replica.adopt_policy(policy)
         self.was_refused = False
         if loosened:
-            log.warning("The policy has changed, and %s.", "; ".join(loosened))
+            log.warning("ecosystem.yml has changed, and %s.", "; ".join(loosened))
         else:
-            log.info("The policy has changed, and the change is in force.", is_for_person=True)
+            log.info("ecosystem.yml has changed, and the change is in force.", is_for_person=True)
         for doubt in find_policy_warnings(policy):
             log.warning("Check %s: %s.", self.file, doubt)

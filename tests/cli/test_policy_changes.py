@@ -39,7 +39,7 @@ async def test_bot_reloads_changed_policy_and_keeps_last_valid_policy_if_file_br
                 with capture_logs() as lines:
                     spoil()
                     await wait_until(lambda lines=lines, error=error: error in str(lines))
-                assert "the last good policy stays in force" in str(lines)
+                assert "the last good ecosystem.yml stays in force" in str(lines)
                 assert len(replica.bot.state.policy.masters) == 1
 
             file.write_text(f"{GOOD}agent_rules: {{label: agent-ready}}\n")
@@ -53,8 +53,8 @@ async def test_bot_reloads_changed_policy_and_keeps_last_valid_policy_if_file_br
                 file.write_text(f"{GOOD}trust_same_readers: true\nmerge: true\n")
                 await wait_until(lambda: "ecos merges" in str(lines))
             sentence = (
-                "The policy has changed, and merging is on now: "
-                "ecos merges pull requests when somebody with write rights asks."
+                "ecosystem.yml has changed, and merging is on now: "
+                "ecos merges pull requests when somebody with write access asks."
             )
             warnings = [line for line in lines if line["log_level"] == "warning"]
             assert warnings == [{"event": sentence, "log_level": "warning"}]

@@ -91,7 +91,7 @@ async def test_receive_dry_run_reads_from_github_and_writes_nothing(tmp_path: Pa
 
     for code, out, err in (known, strange):
         assert (code, err) == (0, "")
-        assert "GitHub said: anna has admin rights in gerivdb/WAZAA" in out
+        assert "GitHub said: anna has admin access in gerivdb/WAZAA" in out
         assert "    | - `/ecos link <item>` or" in out
         assert "not asked" not in out
     effects = [entry["effect"]["kind"] for entry in asked if entry.get("effect")]

@@ -459,7 +459,7 @@ def test_adding_a_label_is_postponed_on_502_and_given_up_on_404_or_422(
 def test_a_label_that_the_policy_no_longer_names_is_given_up(stage: ActionHarness, attempt: Any) -> None:
     result = run_attempt(stage, attempt(build_label_task(stage, present=True, write_input=Label(None))))
 
-    assert result == GivenUp("the policy names no label", uncertain=False)
+    assert result == GivenUp("ecosystem.yml names no label", uncertain=False)
 
 
 def test_reaction_writer_raises_for_a_task_that_is_not_a_reaction(stage: ActionHarness) -> None:

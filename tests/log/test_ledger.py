@@ -109,7 +109,7 @@ def test_foreign_sqlite_database_is_refused_and_left_unchanged(tmp_path: Path, o
     db.execute("CREATE TABLE meta (name, value)")
     db.close()
     before = path.read_bytes()
-    with pytest.raises(Misconfigured, match="not a ledger of ecos"):
+    with pytest.raises(Misconfigured, match="not a database of ecos"):
         open_it(path)
     assert path.read_bytes() == before
 

@@ -18,5 +18,5 @@ class Unreadable(MemoryHistory):
 
 
 def test_event_store_raises_outage_when_the_ledger_is_unreadable() -> None:
-    with pytest.raises(Outage, match="the ledger cannot be read"):
+    with pytest.raises(Outage, match="the database cannot be read"):
         EventStore(None, Unreadable()).add_records((), Index(1))

@@ -138,7 +138,7 @@ def test_serve_locks_ledger_requires_dashboard_sign_in_and_stops_cleanly(
     github, bot = served
     user.environment |= {"ECOS_PORT": "0", "ECOS_DASHBOARD_PORT": "0"}
 
-    assert "another ecos is writing this ledger" in user.run("serve", code=2)
+    assert "another ecos is writing this database" in user.run("serve", code=2)
     page = httpx2.get(bot.wait_for_word_after("Dashboard:"), follow_redirects=True, trust_env=False)
     assert (page.status_code, "Sign in" in page.text) == (401, True)
     findings = json.loads(user.run("doctor", "--json"))["findings"]

@@ -26,7 +26,7 @@ ENGLISH = {
     r"wrappers?": "isolation",
     r"(?<!in )practi[cs](e|ed|ing)": "the sandbox",
     r"joint": "one pull request per repository",
-    r"adopt(s|ed|ing|ion)?": "let ecos keep GitHub up to date",
+    r"(?<!^ )adopt(s|ed|ing|ion)?": "let ecos keep GitHub up to date",
     r"operators?": "you, or whoever runs ecos",
     r"proposals?": "draft",
     r"passages?": "the plan's text",

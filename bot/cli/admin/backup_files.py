@@ -52,7 +52,7 @@ def list_companion_files(settings: Mapping[str, str]) -> list[CompanionFile]:
         *list_databases(find_ledger_to_read(folder).parent),
         CompanionFile("the settings", get_settings_path(folder), "ecos.env", _copy_file),
         CompanionFile("the App's key", get_app_key_path(folder), "app.pem", _copy_file),
-        CompanionFile("the policy", policy, "ecosystem.yml", _copy_file),
+        CompanionFile("ecosystem.yml", policy, "ecosystem.yml", _copy_file),
     ]
 
 

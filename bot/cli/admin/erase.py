@@ -98,7 +98,7 @@ class ErasureSelection:
 @json_option()
 @pass_environment
 def erase_command(environment: Mapping[str, str], subject: str, why: str, yes: bool) -> None:
-    """Erase stored texts permanently from the ledger of this bot. GitHub keeps its own copies.
+    """Erase stored texts permanently from the database of this bot. GitHub keeps its own copies.
 
     SUBJECT is an item with its comments ('api#12'), one comment or review (its URL), a webhook's delivery (its
     GUID), or a whole repository (api). With an item or a repository, the notes of its sessions are erased too. The

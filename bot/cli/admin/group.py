@@ -82,7 +82,7 @@ def remove_command(environment: Mapping[str, str], name: str) -> None:
     refuse_if_pbft(environment)
     status = send_group_request(environment, "remove", name=name)
     show_result(status, [f"{name} is removed. {_describe_group_tolerance(status)}"])
-    print_safe_text("Its machine still has the ledger and the App's key: delete them if it leaves for good.")
+    print_safe_text("Its machine still has the database and the App's key: delete them if it leaves for good.")
 
 
 @group_command.command("transfer")

@@ -83,10 +83,10 @@ def add_etcd_options(command: Callable[..., None]) -> Callable[..., None]:
 def init_command(environment: Mapping[str, str], /, members: tuple[str, ...], folder: Path, **options: Any) -> None:
     """Make a group: an authority, and two files for each member.
 
-    Run it on the machine of the first member, while ecos is stopped. The ledger in ECOS_DATA_DIR becomes that member's,
-    with all that is in it. HOST:PORT is where the other members reach each one; it is not the port for webhooks.
+    Run it on the machine of the first member, while ecos is stopped. The database in ECOS_DATA_DIR becomes that
+    member's, with all that is in it. HOST:PORT is where the other members reach each one, not the port for webhooks.
 
-    With pbft, name 4 to 7 replicas, and run it on the machine of the executor, which gets the ledger. See
+    With pbft, name 4 to 7 replicas, and run it on the machine of the executor, which gets the database. See
     docs/reference/machines.md#pbft.
     """
     seats = [*map(parse_seat, members)]
@@ -108,7 +108,7 @@ def init_command(environment: Mapping[str, str], /, members: tuple[str, ...], fo
             f"The group begins with the {entries} entries of {options['backup'] or get_ledger_path(data_folder)}."
         )
     else:
-        print_safe_text(f"The group begins empty: {data_folder} (ECOS_DATA_DIR) had no ledger.")
+        print_safe_text(f"The group begins empty: {data_folder} (ECOS_DATA_DIR) had no database.")
     if is_pbft:
         print_safe_text("\n".join(_render_pbft_instructions(data_folder, files, seats, copied=entries > 0)))
         return
@@ -116,7 +116,7 @@ def init_command(environment: Mapping[str, str], /, members: tuple[str, ...], fo
         f"The files of the group are in {folder}. {describe_fault_tolerance(len(seats), etcd=bool(etcd))}\n"
     )
     file = shlex.quote(str(files.get_config_path(seats[0].name)))
-    print_safe_text(f"Start {seats[0].name} here, with the ledger in {data_folder}:\n  ecos serve --group {file}")
+    print_safe_text(f"Start {seats[0].name} here, with the database in {data_folder}:\n  ecos serve --group {file}")
     for seat in seats[1:]:
         print_safe_text(render_start_instructions(files, seat))
     print_safe_text(f"\nKeep a copy of {folder} where you keep passwords: `ecos group add` needs it.")
@@ -244,7 +244,7 @@ def _render_pbft_instructions(
     file = shlex.quote(str(files.get_config_path(EXECUTOR_NAME)))
     ledger_copy = get_ledger_path(files.path)
     yield f"The files of the group are in {files.path}. {advice.describe_fault_tolerance(len(replicas))}\n"
-    yield f"Start the executor here, with the ledger in {data_folder}:\n  ecos executor --group {file}"
+    yield f"Start the executor here, with the database in {data_folder}:\n  ecos executor --group {file}"
     yield from (render_start_instructions(files, seat) for seat in replicas)
     yield "\nEach replica needs ECOS_APP_ID, ECOS_WEBHOOK_SECRET and, if you set it, ECOS_GITHUB_API_URL."
     if copied:
@@ -266,7 +266,7 @@ def _restore_backup(backup: Path, path: Path, undo: ExitStack) -> None:
     The deletion of each restored file is registered in ``undo``.
     """
     if _has_database_files(path):
-        raise Misconfigured(f"{path.parent} has a ledger: move it away, or change ECOS_DATA_DIR")
+        raise Misconfigured(f"{path.parent} has a database: move it away, or change ECOS_DATA_DIR")
     with LedgerReader(backup) as source:
         refuse_newer_ledger(source.get_newest_fold_version(), source.find_newest_entry("decided"))
         if not (log_check := source.verify()).is_valid:

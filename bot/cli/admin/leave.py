@@ -117,7 +117,7 @@ def leave_command(environment: Mapping[str, str], yes: bool) -> int:
     """Show what ecos put on GitHub, and remove it after confirmation.
 
     It removes roll-ups, comments, reactions, labels, sections, sub-issues, dependencies and assignments in all
-    repositories, and ends claims, drafts and the adoption. What people made or edited stays. The bot must run. If the
+    repositories, and ends claims, drafts and `ecos adopt`. What people made or edited stays. The bot must run. If the
     command is interrupted, the bot goes on; run it again to see what is left.
     """
     monitor = RemovalMonitor(environment)
@@ -145,7 +145,7 @@ def leave_command(environment: Mapping[str, str], yes: bool) -> int:
         show_result({"done": done, **json_lists, "note": NOT_REMOVABLE_NOTE})
     if initially_removable:
         print_safe_text("\n".join(_render_result(monitor)))
-    print_safe_text(NEXT_STEPS_NOTE if monitor.is_stopped else "Somebody has adopted ecos again.")
+    print_safe_text(NEXT_STEPS_NOTE if monitor.is_stopped else "Somebody has run `ecos adopt` again.")
     return 0 if done else 1
 
 

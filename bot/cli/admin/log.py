@@ -32,7 +32,7 @@ from bot.state.snapshot import compute_state_hash
 from bot.system.private_files import ensure_private_file, make_private_folder
 
 _SAVE_SNAPSHOT_ADVICE = "start `ecos serve` and stop it, which saves a snapshot, and check again"
-NOTHING_COMPARED = f"nothing was compared: the ledger has no snapshot and no decision; {_SAVE_SNAPSHOT_ADVICE}"
+NOTHING_COMPARED = f"nothing was compared: the database has no snapshot and no decision; {_SAVE_SNAPSHOT_ADVICE}"
 KEEP_PRIVATE_WARNING = "Keep the backup private: it has the texts of your repositories, and the keys of ecos."
 
 
@@ -42,13 +42,13 @@ def log_command() -> None:
 
 
 @log_command.command("verify")
-@click.option("--export", metavar="FILE", help="Check an exported log instead of the ledger.")
+@click.option("--export", metavar="FILE", help="Check an exported log instead of the database.")
 @json_option()
 @pass_environment
 def verify_command(environment: Mapping[str, str], export: str | None) -> int:
     """Check that the log's entries are in order and complete, and that their times and hashes are right.
 
-    In a ledger, it also checks every stored text. An exported log has no texts.
+    In a database, it also checks every stored text. An exported log has no texts.
     """
     if export is not None:
         with _open_export_file(export, "rb") as lines:
@@ -81,7 +81,7 @@ def export_command(environment: Mapping[str, str], to: str | None) -> None:
 @json_option()
 @pass_environment
 def backup_command(environment: Mapping[str, str], file: str) -> int:
-    """Copy the ledger into a new FILE, also while the bot runs, and check the copy.
+    """Copy the database into a new FILE, also while the bot runs, and check the copy.
 
     All else that a restore needs goes beside it, such as FILE.own-writes and FILE.ecos.env. Keep these files private.
     """
@@ -108,7 +108,7 @@ def backup_command(environment: Mapping[str, str], file: str) -> int:
         print_safe_text(f"{companion.get_backup_path(target)} has {companion.what}.")
     print_safe_text(KEEP_PRIVATE_WARNING)
     if failures:
-        raise Outage(f"the ledger is saved, but not {', nor '.join(failures)}")
+        raise Outage(f"the database is saved, but not {', nor '.join(failures)}")
     companion_paths = {companion.ending: companion.get_backup_path(target) for companion in saved}
     files = {
         "file": target,
@@ -127,7 +127,7 @@ def _read_settings(environment: Mapping[str, str]) -> Mapping[str, str]:
     try:
         return merge_settings_file(environment)
     except Misconfigured as mistake:
-        warning = "Warning: the backup may lack the policy, since the settings cannot be used"
+        warning = "Warning: the backup may lack ecosystem.yml, since the settings cannot be used"
         print_safe_text(f"{warning}: {mistake}", err=True)
         return environment
 
@@ -189,7 +189,7 @@ def rebuild_command(environment: Mapping[str, str], check: bool) -> int:
     """Verify the log, rebuild the state and all decisions from it, and compare them with what is stored.
 
     What an earlier version of ecos stored cannot be compared. The command says so, and does not fail for that. It
-    fails if the ledger has no snapshot and no decision to compare.
+    fails if the database has no snapshot and no decision to compare.
     """
     assert check
     with open_ledger_reader(environment) as history:

@@ -68,7 +68,7 @@ class Options:
 def receive_command(environment: Environment, /, **given: Any) -> int:
     """Sign one payload and send it to the running bot; or with --dry-run print the decision.
 
-    A dry run reads the ledger, if there is one, and asks GitHub as the bot would, if a key is set. It shows facts,
+    A dry run reads the database, if there is one, and asks GitHub as the bot would, if a key is set. It shows facts,
     actions and texts, and changes nothing anywhere.
     """
     given["event"] = str(given["event"]).strip().lower()
@@ -205,9 +205,9 @@ def _list_reasons_to_ignore(
     if ledger_view.history.find_entries_by_key(cause):
         yield "This delivery is in the log already: nothing would happen."
     if not is_admitted(translated.inbound, state):
-        yield "Its owner is not in the policy: ecos would answer 204, and nothing would happen."
+        yield "Its owner is not in ecosystem.yml: ecos would answer 204, and nothing would happen."
     elif not is_admitted(translated.inbound, state, translated.repository):
-        yield "The policy does not select its repository: ecos would answer 204, and nothing would happen."
+        yield "ecosystem.yml does not select its repository: ecos would answer 204, and nothing would happen."
 
 
 def _describe_decision_as_json(decided: Decided, audience: Audience, notes: list[str], ask: SendCall) -> dict[str, Any]:
@@ -235,7 +235,7 @@ def _render_decision(inbound: Inbound, decided: Decided, audience: Audience, ask
         yield "nothing would happen"
     yield "\nNothing was written, neither here nor on GitHub."
     if isinstance(ask, OfflineGitHub):
-        yield "GitHub was not asked: ecos assumed that nobody has any rights and that unknown items do not exist."
+        yield "GitHub was not asked: ecos assumed that nobody has any access and that unknown items do not exist."
         yield from (f"    not asked: {call}" for call in _list_skipped_calls(ask))
 
 

@@ -283,4 +283,4 @@ def _render_next_steps(outcome: InitOutcome, exported: Mapping[str, str]) -> Ite
     yield f"Start ecos {where}: `{format_program_invocation()} up`"
     yield f"To start only the bot, with no agent or dashboard: `{format_program_invocation()} {START_ARGUMENTS}`"
     if not outcome.answers.adopted:
-        yield f"To adopt it later, run `{format_program_invocation()} adopt` while it runs."
+        yield f"To let ecos keep GitHub up to date later, run `{format_program_invocation()} adopt` while it runs."

@@ -60,7 +60,7 @@ agent_rules:
   skip_unreadable: true     # no issue of an outsider before a maintainer approves its text
   approve_filed: true       # nor one that an agent filed
   obey_roster: true         # only within the skills and capacity of `ecos team`
-  max_releases: 3           # an issue that was given back so often waits for a person
+  max_releases: 3           # an issue that agents gave up so often waits for a person
   check_pull_request: true  # `done` refuses a pull request that closes only other issues
   publish_done_note: true   # the note of `done` is posted on the issue, also in a public repository
 """

@@ -26,7 +26,7 @@ def explain_privacy(session: ScanSession, ledger: LedgerView, answers: InitAnswe
     if not all(repository.is_personal for repository in private):
         yield (
             "An organization's private repositories do not name each other's items. To let them, whoever reads "
-            f"them, add `{answers.format_trust_line()}` to the policy."
+            f"them, add `{answers.format_trust_line()}` to ecosystem.yml."
         )
     for warning in list_privacy_warnings(session.state, ledger.history.get_text, answers.build_policy()):
         yield f"Warning: {warning}."

@@ -273,7 +273,7 @@ def _store_app(folder: Path, extra_settings: Mapping[str, str], app: RegisteredA
         reason = f"{error.filename}: {error.strerror}" if isinstance(error, OSError) else error
         raise Outage(
             f"{app.name} is registered, but its key cannot be written ({reason}): "
-            "mend this, and try again on the page while this command runs"
+            "fix this, and try again on the page while this command runs"
         ) from None
 
 

@@ -168,7 +168,7 @@ def _run_group(
                 make_data_folder(data)
                 stack.enter_context(folder.lock_data_folder(data))
             entries = folder.create_group(data, options.names, options.etcd, pbft=options.is_pbft)
-            origin = f"new, with the {entries} entries of the ledger" if entries else "new"
+            origin = f"new, with the {entries} entries of the database" if entries else "new"
         _show_group(local, options, origin)
         print_safe_text(f"Webhooks  {get_socket_url(listening)}/webhooks")
         shared = SharedSocket(listening, renew_operator_token(data), dashboard_socket)

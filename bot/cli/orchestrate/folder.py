@@ -79,8 +79,8 @@ def find_existing_pbft_file(data: Path, algorithm: str | None) -> PbftFile | Non
     local = LocalGroup(get_local_group_path(data))
     if get_ledger_path(data).exists():
         raise Misconfigured(
-            f"{data} has a ledger and a group: move {get_ledger_path(data)} away to continue the group, "
-            f"or {local.path} to make a new one from that ledger"
+            f"{data} has a database and a group: move {get_ledger_path(data)} away to continue the group, "
+            f"or {local.path} to make a new one from that database"
         )
     paths = filter(Path.exists, map(local.group_folder.get_config_path, local.list_member_names()))
     pbft_file = next(

@@ -147,4 +147,4 @@ def _give_up_without_label(task: WriteTask) -> GivenUp:
     """Give the action up because it has no label. The policy may have dropped its label since the action was
     decided.
     """
-    return GivenUp("the policy names no label", task.tries.uncertain)
+    return GivenUp("ecosystem.yml names no label", task.tries.uncertain)

@@ -132,4 +132,4 @@ class EventStore:
         try:
             return sha256(codec.encode_document((RECORD_FORMAT_VERSION, self._history.get_entry(index)))).hexdigest()
         except apsw.Error as error:
-            raise Outage(f"the ledger cannot be read: {error}") from error
+            raise Outage(f"the database cannot be read: {error}") from error

@@ -82,7 +82,7 @@ def _decide_again(decided: Decided, inbound: Inbound, state: State, words: TextL
     text_request = build_text_request(inbound, state_slice, observed.app)
     parsed_texts = fetch_and_parse_texts(text_request, words)
     situation = build_situation_if_current(decided.cause, inbound, observed, state_slice, parsed_texts)
-    assert situation is not None, "every text of the look that is there was read"
+    assert situation is not None, "each stored text of the observation was read"
     decision = decide(inbound, situation)
     new_decision = replace(decided, policy=state.policy_hash, facts=decision.facts, actions=decision.actions)
     return new_decision, len(parsed_texts.contents) == len(text_request.texts)

@@ -28,7 +28,7 @@ def refuse_newer_ledger(fold_version: int, decision: CommittedEntry | None) -> N
     """
     if fold_version > evolve.FOLD_VERSION:
         versions = f"fold {fold_version}, this one has {evolve.FOLD_VERSION}"
-        raise NewerLedger("the ledger was", versions)
+        raise NewerLedger("the database was", versions)
     try:
         decided = None if decision is None else codec.decode(decision.entry)
     except NewerLedger:
@@ -37,7 +37,7 @@ def refuse_newer_ledger(fold_version: int, decision: CommittedEntry | None) -> N
         return
     if isinstance(decided, Decided) and decided.rules > RULES_VERSION:
         versions = f"rules {decided.rules}, this one has {RULES_VERSION}"
-        raise NewerLedger("the ledger was", versions)
+        raise NewerLedger("the database was", versions)
 
 
 def recover_state(history: HistoryReader, upto: Index | None = None) -> State:

@@ -126,7 +126,7 @@ class CauseNarrator(Record):
     ) -> Iterator[str]:
         describer = self.say
         policy = decided.policy[:12] or "none"
-        yield f"decided by rules {decided.rules}, policy {policy}"
+        yield f"decided by rules {decided.rules}, ecosystem.yml {policy}"
         if not self.replay and sum(isinstance(other.payload, Decided) for other in cause_events) > 1:
             yield "at most one of the decisions here had an effect: `ecos why` says which"
         elif not did_decision_take_effect(event, cause_events, self.history):

@@ -170,7 +170,7 @@ class LogDescriber(Record):
         logins = _collect_logins(inbound)
         rights = [
             f"{logins.get(observation.user, f'account {observation.user}')} "
-            f"has {format_permission(observation.permission)} rights "
+            f"has {format_permission(observation.permission)} access "
             f"in {self.format_repository(observation.repo)}"
             for observation in observed.permissions
         ]

@@ -236,5 +236,5 @@ _FAILURE_PHRASES = {
     CheckFailureCause.BASE_PASSED: "failed as on the base, where it has passed since,",
     CheckFailureCause.DEPENDENCY_UNMERGED: "failed while a dependency was unmerged",
     CheckFailureCause.DEPENDENCY_MERGED: "failed before a dependency was merged",
-    CheckFailureCause.DOUBTED: "failed, but an agent found nothing to mend,",
+    CheckFailureCause.DOUBTED: "failed, but an agent found nothing to fix,",
 }

@@ -91,7 +91,7 @@ class PlanFeedbackNoted(Fact):
         WISHES.put(branch, self.item, tuple(filter(None, by_key.values())), index)
 
     def describe(self, log: LogFormatter) -> str:
-        return f"a wish for {log.format_item(self.item)}: {self.wish.stage if self.wish else 'forgotten'}"
+        return f"feedback for {log.format_item(self.item)}: {self.wish.stage if self.wish else 'forgotten'}"
 
 
 def list_plan_feedback(plan: IssueId, state: State) -> tuple[PlanFeedback, ...]:

@@ -247,7 +247,7 @@ class PassagesAnswered(Fact):
         PASSAGE_WORK.put(branch, self.item, tuple(rows.values()), index)
 
     def describe(self, log: LogFormatter) -> str:
-        return f"work for passages of {log.format_item(self.item)}: " + ", ".join(
+        return f"work for the text of {log.format_item(self.item)}: " + ", ".join(
             dict.fromkeys(log.format_item(answer.item) for answer in self.answers)
         )
 

@@ -133,7 +133,7 @@ def link_siblings(spec: LinkSpec, scratch: Path) -> None:
     is_in_tree = Path.cwd().resolve() in Path(sys.prefix).resolve().parents
     if spec.is_in_tree and not is_in_tree:
         sys.exit(
-            f"The siblings cannot be linked, since the environment {sys.prefix} is outside the working tree. "
+            f"The libraries cannot be linked, since the environment {sys.prefix} is outside the working tree. "
             "Let the set-up install into `.venv`, or name its environment with `uv pip install --python`."
         )
     shutil.rmtree(PACKAGES_FOLDER, ignore_errors=True)
@@ -171,7 +171,7 @@ def install_dependencies(spec: LinkSpec, wheels: list[Wheel], options: list[str]
 def explain_refusal(need: str, lost: list[dict[str, str]]) -> str:
     places = ", ".join(sorted({source["place"] for source in lost}))
     refusal = (
-        f"The siblings cannot be linked, since {need}, and name a source that this project lacks, in "
+        f"The libraries cannot be linked, since {need}, and name a source that this project lacks, in "
         f"{places}. {NAMESAKE_WARNING} Let the project itself require that package, from the right source."
     )
     if all(source["address"] for source in lost):
@@ -471,7 +471,7 @@ def resolve(spec: LinkSpec, command: list[str], held: dict[str, str], scratch: P
     if held:
         problem += (
             ". These packages have a source of their own, so ecos takes none of them from a registry: "
-            f"{', '.join(held)}. If a sibling needs one of them, or another version of it, "
+            f"{', '.join(held)}. If a library needs one of them, or another version of it, "
             "let the project itself require that"
         )
     # Nothing is installed into the environment, so it may be a Python that the system manages.
@@ -622,7 +622,7 @@ def run(problem: str, command: list[str], variables: dict[str, str] | None = Non
         check=False,
     )
     if result.returncode:
-        raise LinkError(f"{result.stdout}\nThe siblings cannot be linked, since {problem}.")
+        raise LinkError(f"{result.stdout}\nThe libraries cannot be linked, since {problem}.")
 
 
 def main() -> None:

@@ -80,7 +80,7 @@ def test_backup_saves_ledger_even_if_sessions_database_is_damaged(ecos: Ecos, fo
     told = ecos("backup", str(tmp_path / "backup"))
 
     assert told.code == 1
-    assert "the ledger is saved, but not the sessions" in told.err
+    assert "the database is saved, but not the sessions" in told.err
     assert [file.name for file in tmp_path.glob("backup*")] == ["backup"]
 
 
@@ -109,5 +109,5 @@ def test_backup_warns_about_invalid_settings_and_still_saves_ledger(ecos: Ecos, 
     told = ecos("backup", str(tmp_path / "backup"))
 
     assert (told.code, (tmp_path / "backup").exists()) == (0, True)
-    assert "may lack the policy" in told.err
+    assert "may lack ecosystem.yml" in told.err
     assert "set a second time" in told.err

@@ -105,9 +105,9 @@ NEWER = "written by a newer ecos"
 SPOILT: dict[str, tuple[Callable[[Path], None], str]] = {
     "half of it": (cut, "damaged, or a copy that is cut off: restore it from a backup"),
     "a damaged page": (scratched, "damaged, or a copy that is cut off: restore it from a backup"),
-    "nothing": (lambda ledger: os.truncate(ledger, 0), "an empty file, not a ledger: restore it"),
-    "a letter": (letter, "not a ledger of ecos, nor any database"),
-    "another program's": (foreign, "not a ledger of ecos: name the bot's folder in ECOS_DATA_DIR"),
+    "nothing": (lambda ledger: os.truncate(ledger, 0), "an empty file, not a database: restore it"),
+    "a letter": (letter, "not a database of ecos, nor of SQLite"),
+    "another program's": (foreign, "not a database of ecos: name the bot's folder in ECOS_DATA_DIR"),
     "schema": (sql("UPDATE meta SET value = 99 WHERE name = 'schema'"), f"{NEWER} (schema 99"),
     "fold": (sql("UPDATE snapshots SET fold_version = 99"), f"{NEWER} (fold 99, this one has {FOLD_VERSION})"),
     "rules": (
@@ -155,7 +155,7 @@ def test_serve_refuses_to_start_on_damaged_foreign_or_newer_ledger(ecos: Ecos, f
     told = ecos("serve", **build_bot_environment(folder, "http://127.0.0.1:1/api"))
 
     assert (told.code, told.out) == (2, "")
-    assert cause.replace("not a ledger: restore it", "and ecos has run here: restore") in told.err
+    assert cause.replace("not a database: restore it", "and ecos has run here: restore") in told.err
     assert "Traceback" not in told.err
 
 

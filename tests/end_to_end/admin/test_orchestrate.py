@@ -245,4 +245,4 @@ def test_orchestrate_usage_errors_print_one_line_and_create_no_files(
         with socket.create_server(file.listen):
             assert "where the others reach a, is taken" in said("")
         get_ledger_path(data).touch()
-        assert "has a ledger and a group" in said("")
+        assert "has a database and a group" in said("")

@@ -114,7 +114,7 @@ def test_app_that_may_not_run_workflows_posts_the_report_and_says_why():
     assert [request.status for request in list_reruns(harness)] == [403]
     assert (find_cause(harness), count_reports(harness)) == (TurnCause.QUESTION, 1)
     (line,) = read_brief(harness)
-    assert line.startswith("`build` failed, but an agent found nothing to mend, and ecos may not run it again")
+    assert line.startswith("`build` failed, but an agent found nothing to fix, and ecos may not run it again")
     assert "rien trouvé à corriger" in read_brief(harness, Language.FRENCH)[0]
 
 
