@@ -14,6 +14,7 @@ ARCHITECTURE = (ROOT / "ARCHITECTURE.md").read_text("utf-8")
 SHORT_PATH = re.compile(r"`(?!bot/)(\w[\w/]*(?:/|\.py))`")
 EXAMPLES = {"docs/decisions/0008-add-status-field.md", "docs/index.md"}
 """Paths in other people's repositories."""
+MAX_GLOSSARY_TERMS = 25
 
 
 def without_blocks(text: str) -> str:
@@ -73,6 +74,14 @@ def test_docs_index_links_to_every_page(folder: Path, patterns: tuple[str, ...])
     pages = {page for pattern in patterns for page in folder.glob(pattern)}
 
     assert pages - {folder / target for target in links(index)} == {index}
+
+
+def test_glossary_has_few_terms_and_defines_each_once() -> None:
+    glossary = (DOCS / "concepts.md").read_text("utf-8")
+    terms = [term.lower() for term in re.findall(r"\*\*(.+?)\*\*", glossary)]
+
+    assert 0 < len(terms) <= MAX_GLOSSARY_TERMS
+    assert len(set(terms)) == len(terms)
 
 
 def test_whole_paths_in_architecture_exist() -> None:

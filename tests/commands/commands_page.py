@@ -32,14 +32,14 @@ Write a command on a line of its own, in a comment on an issue or pull request. 
 | follow a [plan](../concepts.md#plan-and-master-issue) | [`track`](#track), [`status`](#status), [`ready`](#ready) |
 | [link](../concepts.md#link) items | [`link`](#link), [`unlink`](#unlink), [`why`](#why) |
 | compare a plan with its work | [`docs --link-theory`](#docs) |
-| get a [proposal](../concepts.md#proposal) of issues, and accept it | [`split`](#split), [`approve`](#approve) |
+| get a [proposal](../concepts.md#draft) of issues, and accept it | [`split`](#split), [`approve`](#approve) |
 | steer the agents | [`run`](#run), [`repair`](#repair), [`stop`](#stop) |
 | review and merge | [`plan`](#plan), [`merge`](#merge) |
 | take something back | [`undo`](#undo), [`revert`](#revert) |
 
 ## In a comment
 
-Each command needs one of [GitHub's roles](../concepts.md#rights-and-the-operator) in the repository, or a higher one.
+Each command needs one of [GitHub's roles](../concepts.md#who-may-do-what) in the repository, or a higher one.
 From the lowest to the highest, the roles are read, triage, write, maintain and admin.
 
 In the commands below, `<item>` is an issue or pull request. Write it as `#12`, `api#12`, `api #12`,
@@ -54,7 +54,7 @@ happens, see [the usual causes](#if-a-command-gets-no-reply).
 
 Most of these commands also work [on the terminal](terminal.md), as in `ecos status 'api#12'`. Run them on the
 machine where the bot runs; there they need no role on GitHub. Commands that only read ecos's database, the
-[ledger](../concepts.md#data-folder-and-ledger), also work while the bot is stopped. An [agent](agents.md#add-an-agent)
+[ledger](../concepts.md#data-folder), also work while the bot is stopped. An [agent](agents.md#add-an-agent)
 on another machine sets `ECOS_URL` and `ECOS_TOKEN` to reach the bot.
 
 In a git checkout, a bare number names an item of that repository, as in `ecos status 12`. ecos takes the

@@ -33,7 +33,7 @@ ENGLISH = {
     r"given back": "agent gave up",
     r"half merged": "merged 1 of 3",
     r"how plan and work match": "Plan and progress",
-    r"policy|policies": "ecosystem.yml",
+    r"(?<!security )policy|policies": "ecosystem.yml",
     r"ledgers?": "database",
     r"rights": "access or permission",
     r"old failures?": "already fails on main",
@@ -72,6 +72,7 @@ _NO_PROSE = re.compile(
     r"`[^`\n]*`|\]\([^)]*\)|<[^>\n]*>|%\(\w+\)s|\{\w[^{}]*\}"  # code, a link's target, a tag, a placeholder
     r"|ecos(-bot)? (help )?(adopt|orders)\b|[\w-]*([_/=]|\.(?=\w)|--)[\w./=-]*"  # a command, a name, an option
     r"|^\s*[a-z]+:(?= [\[{\"~-]| \w+$|$)"  # a key in a sample of YAML
+    r'|^\s*"\w+":'  # a key in a sample of JSON
 )
 _JINJA = re.compile(r"\{\{.*?\}\}|\{%.*?%\}|\{#.*?#\}", re.DOTALL)
 _JINJA_STRING = re.compile(r'"[^"\n]*"|\'[^\'\n]*\'')
