@@ -64,7 +64,7 @@ class AgentAttemptEnding(StrEnum):
     PULL_REQUEST = "pull-request"
     """A pull request was opened or updated."""
     REPLIED = "replied"
-    """The agent answered a person's remark with words, and changed nothing."""
+    """The agent answered a person's feedback with words, and changed nothing."""
     NO_CHANGE = "no-change"
     TESTS_FAILED = "tests-failed"
     REFUSED = "refused"

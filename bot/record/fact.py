@@ -357,13 +357,13 @@ class ThreadMuteChanged(Fact):
 
 @kind("command-ran")
 class CommandSetOrUndidSomething(Fact):
-    """The fact that a command, written at the time ``at``, set something on ``item`` or took it back."""
+    """The fact that a command, written at the time ``at``, set something on ``item`` or removed it."""
 
     item: IssueId
     matter: str
-    """A digest of what the command set or took back."""
+    """A digest of what the command set or removed."""
     undoes: bool
-    """Whether the command took it back."""
+    """Whether the command removed it."""
     at: Instant
 
     def describe(self, log: LogFormatter) -> str:

@@ -52,7 +52,7 @@ class LinkDeclinedByCommand(Fact):
     native_stays: bool = False
     """Whether a relation that a person made on GitHub itself still counts."""
     undoes_draft: bool = False
-    """Whether the person only took back the approval of a draft. Texts that state the link then still count."""
+    """Whether the person only undid the approval of a draft. Texts that state the link then still count."""
 
     def describe(self, log: LogFormatter) -> str:
         return f"{format_provenance(self.provenance)} unlinked: {log.format_link(self.link)}"

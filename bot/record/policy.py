@@ -111,7 +111,7 @@ class AgentRules(Record):
     obey_roster: bool = False
     """Whether skills and capacity also limit claims."""
     max_releases: int | None = None
-    """If set, an issue that was given back this many times waits for a person."""
+    """If set, an issue on which agents gave up this many times waits for a person."""
     check_pull_request: bool = False
     """Whether ``done`` refuses a pull request that closes only other issues."""
     publish_done_note: bool = False

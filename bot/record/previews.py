@@ -22,7 +22,7 @@ class CopySource(Record):
     commit: str = ""
     """The commit that has the version to copy. A preview that gets none takes the head of the base branch."""
     keeps_to_path: bool = False
-    """Whether an old copy outside ``path`` stays. It does in a round, for which nobody has approved a move."""
+    """Whether an old copy outside ``path`` stays. It does in a recurring change, where nobody approved a move."""
 
 
 class CopyTask(Record):

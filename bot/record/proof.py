@@ -99,11 +99,11 @@ class BaseComparison(Record):
     unchecked_commands: tuple[str, ...] = ()
     """The commands that fail, and have checked nothing, since their failure cannot be compared with the base's."""
     failed_commands: tuple[str, ...] = ()
-    """All commands that fail: those with old failures, the unchecked ones, and the idle ones."""
+    """All commands that fail: those that already fail on the base, the unchecked ones, and the idle ones."""
     idle_commands: tuple[str, ...] = ()
     """The linters and proposed set-up commands whose failure says nothing, while tests or a build were compared."""
     has_only_unproven_gaps: bool = False
-    """Whether each unchecked command is a proposal that has never worked."""
+    """Whether each unchecked command was proposed by ecos, and has never worked."""
     lacks_library: bool = False
     """Whether one of the idle commands cannot see an unmerged library."""
     missing_programs: tuple[str, ...] = ()

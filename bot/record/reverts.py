@@ -1,10 +1,10 @@
-"""Defines what a revert takes back in one repository."""
+"""Defines what a revert undoes in one repository."""
 
 from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId
 
 REVERT_PROFILE = "ecos-revert"
-"""The script that comes with ecos, and takes merged work back."""
+"""The script that comes with ecos, and reverts merged work."""
 
 
 class MergedChange(Record):
@@ -25,9 +25,9 @@ class RevertTask(Record):
     base: str
     """The branch into which the changes were merged."""
     changes: tuple[MergedChange, ...]
-    """The changes to take back, the newest first."""
+    """The changes to revert, the newest first."""
     issues: tuple[IssueId, ...] = ()
-    """The issues and plans that count as dropped once all their merged work is taken back."""
+    """The issues and plans that count as dropped once all their merged work is reverted."""
 
     def list_pull_numbers(self) -> list[int]:
         return [number for change in self.changes for number in (change.number, *change.carried)]

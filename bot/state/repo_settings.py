@@ -85,7 +85,7 @@ def find_chosen_merge_method(state: State, repo: RepoId) -> MergeMethod | None:
 
 
 def should_propose_updates(state: State, repository: RepositorySnapshot) -> bool:
-    """Return whether master issues in ``repository`` get a proposal when a linked master issue changes."""
+    """Return whether master issues in ``repository`` get a draft when a linked master issue changes."""
     values = (file.settings.propose_updates for _, file in _list_config_files(state, repository))
     return next((value for value in values if value is not None), state.policy.propose_updates)
 

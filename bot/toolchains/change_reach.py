@@ -1,4 +1,4 @@
-"""Decides from its paths which users of a repository a change can reach. A path that is in doubt reaches all."""
+"""Decides from its paths which dependents of a repository a change can reach. A path in doubt reaches all."""
 
 import re
 from collections.abc import Collection

@@ -22,5 +22,5 @@ def is_lock_file(path: str) -> bool:
 
 
 def may_have_tried_versions(path: str) -> bool:
-    """Return whether a move needs the text that its rehearsal gave ``path``. A list of requirements may be compiled."""
+    """Return whether a move needs the text that its test install gave ``path``. Requirements may be compiled."""
     return is_lock_file(path) or path == SETTINGS_FILE or (is_manifest(path) and path.endswith(".txt"))

@@ -1,4 +1,4 @@
-"""Lists the packages that differ between two commits. A rehearsal of pins and the guard of their move both use this."""
+"""Lists the packages that differ between two commits. The test install of pins and the guard of their move use this."""
 
 from collections.abc import Collection, Iterator
 

@@ -17,7 +17,7 @@ LINKS_FOLDER = ".git/ecos-links"
 """The folder of a working tree in which links keep their files. Git ignores it, and each wrapper mounts it."""
 BUILDS_FOLDER = f"{LINKS_FOLDER}/builds"
 MOVE_FOLDER = f"{LINKS_FOLDER}/move"
-"""The folder for the files of a move. The tests of a rehearsal get what the move has left there, at the same path."""
+"""The folder for the files of a move. The tests of a test install get what the move left there, at the same path."""
 EMPTY_CACHE_FOLDER = f"{LINKS_FOLDER}/cache"
 """The cache of an installer that is to download everything again. It goes away with its working tree."""
 REFUSAL_EXIT_CODE = 78
@@ -61,7 +61,7 @@ class Pin(Record):
     folder: str = ""
     """The package's folder in the library's repository, unless that is the root."""
     is_indirect: bool = False
-    """Whether only another stand-in requires the package, so that the project's own files have nothing to move."""
+    """Whether only another unmerged library requires the package, so the project's files have nothing to move."""
 
 
 class UnmergedLibrary(Record):
@@ -97,7 +97,7 @@ class LinkRequest(Record):
 
 
 class Build(Record):
-    """What leaves the archive of one stand-in at ``locate_build``, in a checkout that has no packages installed.
+    """What leaves the archive of one unmerged library at ``locate_build``, in a checkout without packages.
 
     It names no path of the working tree, since equal builds of one commit share their archive.
     """
@@ -155,7 +155,7 @@ class MoveRequest(Record):
     tried_locks: Mapping[str, str] = field(default_factory=dict)
     """The text that a test install has given each lock file, by its path. All but the targets keep these versions."""
     commits_builds: bool = False
-    """Whether the local builds go among the project's files, since its users set it up in a clone of their own."""
+    """Whether the local builds go among the project's files, since its dependents set it up in a clone of their own."""
 
 
 class PinMove(Record):
@@ -238,7 +238,7 @@ class Toolchain(BasicToolchain):
         """Return the project's pin of each package of ``library``. A dependency on a folder is no pin."""
 
     def find_required_pins(self, files: ProjectFiles, folder: str, library: Library) -> list[Pin]:
-        """Return the pins of ``library`` that the package in ``folder`` of ``files`` passes on to its users.
+        """Return the pins of ``library`` that the package in ``folder`` of ``files`` passes on to its dependents.
 
         Its lock file and its development dependencies do not count. A row that always has a lock file needs none.
         """

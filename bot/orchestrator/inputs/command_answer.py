@@ -52,7 +52,7 @@ class Speaker(Record):
     late: CommandsReadLate | None = None
     """What happened meanwhile, if the command is read long after it was written."""
     remark: Span | None = None
-    """What the person typed for the command on the dashboard, or all lines of its remark in a comment."""
+    """What the person typed for the command on the dashboard, or all lines of its feedback in a comment."""
 
     @property
     def was_answered(self) -> bool:

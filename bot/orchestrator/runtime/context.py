@@ -55,7 +55,7 @@ MAX_INLINE_PARSE_CHARS = 2_000
 """Up to this many characters are parsed on the event loop, since handing them to a thread would take longer."""
 
 MANY_LINKS = 2_000
-"""The number of links from which rendering a master issue's roll-up or proposal may take a tenth of a second."""
+"""The number of links from which rendering a master issue's roll-up or draft may take a tenth of a second."""
 
 APPEND_RETRY_SECONDS = 0.05
 """The seconds to wait before proposing an entry again when the log is full or has no leader."""
@@ -449,7 +449,7 @@ class WorkerContext:
     def is_slow_to_render(self, item: IssueId) -> bool:
         """Return whether texts for ``item`` must be rendered off the event loop.
 
-        All links of the state count here, since a proposal reads them all.
+        All links of the state count here, since a draft reads them all.
         """
         return len(self.state.links) >= MANY_LINKS and item in find_master_issues(self.state)
 

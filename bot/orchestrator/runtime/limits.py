@@ -78,11 +78,11 @@ class ReplicaLimits(Record):
     roll_up_gap: Duration = Duration(30_000)
     """The minimum time between two edits of a roll-up."""
     thumbs: Duration = Duration(60_000)
-    """How often a proposal is polled for reactions."""
+    """How often a draft is polled for reactions."""
     redraft: Duration = Duration(60_000)
     """The delay between a change of a section's facts and its new draft, so that a burst leads to one draft."""
     expiry: Duration = DRAFT_EXPIRY
-    """How long a proposal waits for an answer."""
+    """How long a draft waits for an answer."""
     run: ModelUsage = settings.DEFAULT_RUN_BUDGET
     """The model budget of one draft."""
     split_run: ModelUsage | None = None

@@ -158,7 +158,7 @@ class FollowUps(FeatureWorker):
             self._dirty = dict.fromkeys((*state.links_of, *work.masters, *maintained, *with_references)) | self._dirty
 
     def _mark_plans_with_changed_reverts(self, before: State, state: State) -> None:
-        """Mark the plans as dirty whose work is taken back by an issue that ``before`` had in another state, or not."""
+        """Mark the plans as dirty whose work is reverted by an issue that ``before`` had in another state, or not."""
         earlier = REVERT_ISSUES.of(before)
         reverts = (issue for issue, row in REVERT_ISSUES.of(state).items() if row != earlier.get(issue))
         items = {item for revert in reverts for item in find_items_taken_back(revert, state)}

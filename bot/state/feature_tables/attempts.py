@@ -29,7 +29,7 @@ class SetUpFault(Record):
     unreadable: TextId | None = None
     """The name of the git dependency that the command had no access to, if that is the cause."""
     is_link: bool = False
-    """Whether the command links the stand-ins, so that the repository's own set-up has worked."""
+    """Whether the command links the unmerged libraries, so that the repository's own set-up has worked."""
     missing_program: TextId | None = None
     """The name of the program that the command lacks, if that is the cause."""
     local_file: TextId | None = None
@@ -77,7 +77,7 @@ class AgentAttempt(Record):
     triggers: tuple[RepairTrigger, ...] = ()
     """What a repair was started for."""
     reply: TextId | None = None
-    """The agent's reply to the remarks in ``triggers``, if it changed nothing for them."""
+    """The agent's reply to the feedback in ``triggers``, if it changed nothing for that."""
 
 
 class InterventionReason(StrEnum):

@@ -38,7 +38,7 @@ class IssueDrop(Record):
     plan: IssueId | None = None
     """The plan that was dropped as a whole, if so. The issue has then ended even before GitHub has closed it."""
     is_reverted: bool = False
-    """Whether its merged work was taken back. The item then counts as dropped, whatever GitHub shows."""
+    """Whether its merged work was reverted. The item then counts as dropped, whatever GitHub shows."""
 
 
 DROPS = FeatureTable("drops", IssueId, IssueDrop)
@@ -48,7 +48,7 @@ DROPPED_BASES = FeatureTable("dropped-bases", IssueId, tuple[IssueId, ...])
 
 
 def is_reverted(item: IssueId, state: State) -> bool:
-    """Return whether all merged work of the issue or pull request ``item`` is taken back, and it was not reopened."""
+    """Return whether all merged work of the issue or pull request ``item`` is reverted, and it was not reopened."""
     drop = DROPS.of(state).get(item)
     return drop is not None and drop.is_reverted
 

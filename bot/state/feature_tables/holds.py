@@ -113,7 +113,7 @@ def find_newly_answered_issues(asker: ClaimHolder, state: State, now: Instant) -
 
 
 def list_excess_release_times(item: IssueId, state: State) -> tuple[Instant, ...]:
-    """Return when ``item`` was given back, if that happened so often that it waits for a person, and
+    """Return when an agent gave up on ``item``, if that happened so often that it waits for a person, and
     otherwise nothing.
     """
     max_releases = state.policy.agent_rules.max_releases

@@ -101,7 +101,7 @@ class MergeTest(Record):
     """Those of the request of a failed test, so that the repair is held against the same commits."""
     failures: NamedFailures | None = None
     rehearsal: PinTestInstall | None = field(default=None, name="trial")
-    """The test install of its pins, if the tests have passed with stand-ins. Older entries lack it."""
+    """The test install of its pins, if the tests have passed with unmerged libraries. Older entries lack it."""
     tried_locks: TextId | None = None
     """The test install's changes to lock files, from which the real move starts."""
     remote_agent: str = ""

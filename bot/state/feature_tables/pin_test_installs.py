@@ -1,6 +1,7 @@
 """Says which test install of its pins counts for a pull request, and whether another is due.
 
-A rehearsal is part of each test of a merge that has stand-ins. The first such test runs before anybody asks to merge.
+A test install is part of each test of a merge that has unmerged libraries.
+The first such test runs before anybody asks to merge.
 """
 
 from collections.abc import Iterable
@@ -23,7 +24,7 @@ from bot.state.model import State
 
 _STAGES_WITH_TEST_INSTALL = (PinStage.UNMERGED, PinStage.RELEASE, PinStage.FAULT)
 MAX_FAILURES_PER_HEADS = 2
-"""A repair may find nothing to change. The rehearsal then gets a second chance, and after that waits for a request."""
+"""A repair may find nothing to change. The test install then gets a second chance, and then waits for a request."""
 
 
 def find_last_test_install(pull: IssueId, head: str, state: State) -> PinTestInstall | None:
@@ -65,7 +66,7 @@ def has_test_install_on_other_branch(test: MergeTest, libraries: Iterable[IssueI
 
 
 def is_test_install_due(pull: IssueId, state: State) -> bool:
-    """Return whether the newest commits of ``pull`` and of its libraries lack a rehearsal. A merge asks for its own."""
+    """Return whether the newest commits of ``pull`` and its libraries lack a test install. A merge asks for its own."""
     head = state.head_commits.get(pull, "")
     if not head or find_pin_stage(pull, head, state) not in _STAGES_WITH_TEST_INSTALL or is_awaiting_merge(pull, state):
         return False

@@ -72,12 +72,12 @@ class PlanFeedback(Record):
 
 
 WISHES = FeatureTable("wishes", IssueId, tuple[PlanFeedback, ...], whole=True, carried=prefer_new_item_row)
-"""The wishes for each plan, oldest first. Feedback on an issue without a pull request is feedback for that issue."""
+"""The feedback on each plan, oldest first. Feedback on an issue without a pull request is kept under that issue."""
 
 
 @kind("wish-noted")
 class PlanFeedbackNoted(Fact):
-    """The wish ``key`` for the plan ``item`` is new or has changed. Without ``wish``, it is forgotten."""
+    """The feedback ``key`` on the plan ``item`` is new or has changed. Without ``wish``, it is forgotten."""
 
     item: IssueId
     key: str
@@ -99,7 +99,7 @@ def list_plan_feedback(plan: IssueId, state: State) -> tuple[PlanFeedback, ...]:
 
 
 def list_early_feedback(issue: IssueId, state: State) -> list[PlanFeedback]:
-    """List the remarks that came before ``issue`` had a pull request, without those that have become a repair."""
+    """List the feedback that came before ``issue`` had a pull request, without what has become a repair."""
     return [
         feedback
         for feedback in list_plan_feedback(issue, state)

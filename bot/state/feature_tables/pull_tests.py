@@ -77,7 +77,7 @@ class PinObstacle(Record):
 
 class PullTests(Record):
     results: tuple[CommitResult, ...] = ()
-    """The newest result of each tested commit, oldest first. One that keeps pins follows that with stand-ins."""
+    """The newest result of each tested commit, oldest first. One with kept pins follows that with unmerged code."""
     obstacle: PinObstacle | None = None
 
 
@@ -157,7 +157,7 @@ def list_unmoved_pins(pull: IssueId, head: str, state: State) -> tuple[LibraryPi
 
 
 def find_pin_obstacle(pull: IssueId, head: str, state: State) -> PinObstacle | None:
-    """Return what keeps ``head`` from passing without its stand-ins. A new request to merge asks for a new try."""
+    """Return what keeps ``head`` from passing without its unmerged libraries. A new request to merge retries."""
     obstacle = get_pull_tests(pull, state).obstacle
     if obstacle is None or obstacle.head != head or not list_unmerged_libraries(pull, head, state):
         return None

@@ -45,7 +45,7 @@ class RepairCause(NamedTuple):
 
 
 def takes_feedback(pull: IssueId, state: State) -> bool:
-    """Return whether ``pull`` is an agent's, and goes back to an agent for any remark."""
+    """Return whether ``pull`` is an agent's, and goes back to an agent for any feedback."""
     return is_agent_pull(pull, state) and find_issue_for_repair(pull, state) is not None
 
 
@@ -112,8 +112,8 @@ def list_open_repair_requests(pull: IssueId, state: State) -> list[Request]:
 def list_postponed_requests(pull: IssueId, issue: IssueId, state: State) -> list[Request]:
     """List the open requests that a repair for ``issue`` leaves to later repairs of ``pull``.
 
-    Those are the requests for its other issues. If ``issue`` has one of its own, remarks on the whole pull
-    request wait too: a drop must revert the one repair, and keep the other. So do those on which another issue has
+    Those are the requests for its other issues. If ``issue`` has one of its own, feedback on the whole pull
+    request waits too: a drop must revert the one repair, and keep the other. So do requests on which another issue has
     begun, since its workspace has that work.
     """
     others = set(_list_repairable_issues(pull, state)) - {issue}

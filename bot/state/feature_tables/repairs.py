@@ -89,7 +89,7 @@ class Request(Record):
     comment: CommentId | None = None
     """The comment in ``thread`` that has the command. Earlier releases did not record it."""
     address_digest: str = ""
-    """A digest of the name by which the command has addressed it. It tells apart the remarks of ``comment``."""
+    """A digest of the name by which the command has addressed it. It tells apart the feedback in ``comment``."""
     allows_push: bool = False
     """Whether it lets a runner push to a person's pull request. Only somebody with write rights makes such a one."""
     by: Actor | None = None

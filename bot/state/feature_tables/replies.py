@@ -1,4 +1,4 @@
-"""Finds the replies that agents gave to people's remarks without changing anything."""
+"""Finds the replies that agents gave to people's feedback without changing anything."""
 
 from typing import NamedTuple
 
@@ -18,7 +18,7 @@ class AgentReply(NamedTuple):
 
 
 def list_replies(pull: IssueId, state: State) -> list[AgentReply]:
-    """List the replies to remarks on ``pull``, oldest first."""
+    """List the replies to feedback on ``pull``, oldest first."""
     replies = (
         AgentReply(issue, attempt)
         for issue in list_issues_closed_by(pull, state)

@@ -1,4 +1,4 @@
-"""The table of the issues that take merged work back. ``features/agents/split`` and ``reverts`` write it."""
+"""The table of the issues that revert merged work. ``features/agents/split`` and ``reverts`` write it."""
 
 from bot.basics.record import Record
 from bot.basics.vocabulary import Instant, IssueId
@@ -11,12 +11,12 @@ from bot.state.tables import FeatureTable
 
 
 class RevertIssue(Record):
-    """What an issue takes back, and who has asked for that."""
+    """What an issue reverts, and who has asked for that."""
 
     task: RevertTask
     by: Actor
     is_merged: bool = False
-    """Whether ecos has decided on its merge. Only ``is_reverted`` says whether a pull request is taken back."""
+    """Whether ecos has decided on its merge. Only ``is_reverted`` says whether a pull request is reverted."""
 
 
 REVERT_ISSUES = FeatureTable("revert-issues", IssueId, RevertIssue, whole=True)
@@ -25,7 +25,7 @@ RESTORED_ISSUES = FeatureTable("restored-issues", IssueId, Instant)
 
 
 def find_revert_task(issue: IssueId, state: State) -> RevertTask | None:
-    """Return what ``issue`` takes back, whether a script or an agent does that."""
+    """Return what ``issue`` reverts, whether a script or an agent does that."""
     row = REVERT_ISSUES.of(state).get(issue)
     return row.task if row else None
 

@@ -20,7 +20,7 @@ class Crate(Record):
     version: str
     may_be_published: bool
     dependencies: tuple[Declaration, ...]
-    """The dependencies that its users get too."""
+    """The dependencies that its dependents get too."""
 
 
 def list_member_folders(files: ProjectFiles) -> list[str]:

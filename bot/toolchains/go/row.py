@@ -76,7 +76,7 @@ class Go(Toolchain):
         return _find_pins(read_modules(files).values(), read_file(files, WORKSPACE_FILE), library)
 
     def find_required_pins(self, files: ProjectFiles, folder: str, library: Library) -> list[Pin]:
-        # The replacements of a module do not count for its users.
+        # The replacements of a module do not count for its dependents.
         required = ModuleFile(versions=read_file(files, posixpath.join(folder, MANIFEST)).versions)
         return _find_pins([required], ModuleFile(), library)
 

@@ -1,4 +1,4 @@
-"""Puts local builds into the scratch commit of a library that its users take from git.
+"""Puts local builds into the scratch commit of a library that its dependents take from git.
 
 npm and pnpm install the dependencies of such a library in a clone, where nothing of the user's checkout counts.
 The builds are named only in development dependencies and overrides, which do not count for the users.

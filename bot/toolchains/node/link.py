@@ -66,7 +66,7 @@ def prepare_script_link(
     only_checks_registries = request.is_like_pins and all(source.address for source in of_others)
     # pnpm would otherwise notice the link before it runs a script, and install the pinned version again.
     variables = {"pnpm_config_verify_deps_before_run": "false"}
-    # The project's own scripts may need the stand-ins' code. An install can only leave out all scripts or none.
+    # The project's own scripts may need the unmerged code. An install can only leave out all scripts or none.
     manifests = (read_manifest(request.files), *members.values())
     installs = list(filter(toolchain.is_install_command, request.setup))
     postpones = bool(installs) and IGNORE_SCRIPTS not in options and any(map(_has_install_script, manifests))

@@ -1,4 +1,7 @@
-"""Works out how ``link.cjs`` builds a stand-in: where it installs, what it builds first, and against which siblings."""
+"""Works out how ``link.cjs`` builds an unmerged library.
+
+That is where it installs, what it builds first, and against which siblings.
+"""
 
 from collections.abc import Iterable, Mapping, Sequence
 

@@ -125,7 +125,7 @@ def _read_sources(files: ProjectFiles) -> dict[str, list[Table]]:
 
 
 def _read_package_sources(unmerged_library: UnmergedLibrary) -> dict[str, list[Table]]:
-    """Return the sources of a stand-in and of its workspace. Each path starts at the root of its repository."""
+    """Return the sources of an unmerged library and its workspace. Each path starts at its repository's root."""
     files = unmerged_library.library.files
     sources = _read_sources(files) if "workspace" in _read_settings(files) else {}
     for name, own in _read_sources(unmerged_library.package_files).items():

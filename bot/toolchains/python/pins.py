@@ -82,7 +82,7 @@ def _find_lowest_version(requirements: Collection[Requirement]) -> str:
 
 
 def list_passed_requirements(files: ProjectFiles, folder: str) -> list[Requirement]:
-    """Return what the package in ``folder`` requires of its users, with any of its extras but those for its authors."""
+    """Return what the package in ``folder`` requires of its dependents, with any extras but those for its authors."""
     manifests = select_manifests(files, folder)
     project = as_table(parse_toml(manifests["pyproject.toml"]), "project")
     extras = as_table(project, "optional-dependencies")
