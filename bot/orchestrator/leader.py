@@ -7,6 +7,7 @@ from collections.abc import Callable
 from typing import Any, assert_never
 
 from bot.orchestrator.act.action_worker import ActionWorker
+from bot.orchestrator.act.earlier_comments import find_earlier_comments
 from bot.orchestrator.decide.decision_worker import DecisionWorker
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.incoming_text import get_inbound_source
@@ -114,6 +115,7 @@ class Leader:
         self._decided_hooks = self._collect_hooks(FeatureWorker.on_decision.__name__)
         self._receipt_hooks = self._collect_hooks(FeatureWorker.on_receipt.__name__)
         self._taking_over = context.contact.is_taking_over = self._has_placeholder_installations()
+        context.earlier_comments = find_earlier_comments(context.state, context.history)
         context.scheduler.start(self._survey_worker.run())
         context.scheduler.start(self._decision_worker.run())
         if self._taking_over:

@@ -18,6 +18,7 @@ from bot.github.writes.marker import (
     hash_text,
     is_kept_comment_marker,
     is_same_body,
+    strip_marker,
 )
 from bot.github.writes.own_comments import (
     DeletedComments,
@@ -52,7 +53,7 @@ async def update_maintained_comment(task: WriteTask, follow_up: FollowUpStep | N
         result: WriteResult = WritePerformed(
             200,
             comment=comment.id if comment else None,
-            text=_compute_text_digest(task),
+            text=task.earlier_digest if _has_earlier_words(task, comment) else _compute_text_digest(task),
             as_of=task.as_of,
             already=not task.anew,
             twins_removed=duplicates_removed,
@@ -155,7 +156,11 @@ def _is_up_to_date(task: WriteTask, comment: FetchedComment | None) -> bool:
     """Return whether ``comment`` already has the task's text, or is absent while the task has no text."""
     if task.text is None or comment is None:
         return task.text is None and comment is None
-    return is_same_body(comment.body, _append_marker(task, task.text))
+    return is_same_body(comment.body, _append_marker(task, task.text)) or _has_earlier_words(task, comment)
+
+
+def _has_earlier_words(task: WriteTask, comment: FetchedComment | None) -> bool:
+    return comment is not None and hash_text(strip_marker(comment.body)) == task.earlier_digest
 
 
 def _compute_text_digest(task: WriteTask) -> str | None:

@@ -106,6 +106,8 @@ class WriteTask(Record):
     """The items whose titles a reply contains."""
     anew: bool = False
     """Whether to write a new comment and delete the old one, since readers can look at the history of an edited one."""
+    earlier_digest: str | None = None
+    """The digest of a text that says the same as ``text`` in an earlier release's words. A comment may keep that."""
     restored: str | None = None
     """The text that must be in a body in place of ``over``, or None if it was erased."""
     over: str | None = None

@@ -10,6 +10,7 @@ from operator import is_
 from bot.basics.vocabulary import HOUR, Instant, RepoId, UserId
 from bot.github.limits import MINUTE
 from bot.github.writes.task import EarlierAttempts, WriteTask
+from bot.orchestrator.act.earlier_comments import accept_earlier_words
 from bot.orchestrator.act.write_kind import LateWriteHarm, WritePriority
 from bot.orchestrator.act.write_table import get_write_kind
 from bot.orchestrator.runtime.context import WorkerContext
@@ -108,9 +109,14 @@ async def render_task(task: WriteTask, context: WorkerContext, inputs: Mapping[M
     item = task.action.item
     repository = state.repositories[item.repo].snapshot
     audience = Audience(state, context.words, context.pages, repository, context.now, prepared=inputs)
-    if not (isinstance(task.action, RefreshItemAspect) and context.is_slow_to_render(item)):
+    if not isinstance(task.action, RefreshItemAspect):
         return _render_for_audience(task, audience)
-    rendered = await context.render_in_thread(lambda words: _render_for_audience(task, replace(audience, words=words)))
+    shown_state = context.earlier_comments.get(task.action)
+    if not context.is_slow_to_render(item):
+        return _render_for_audience(task, audience, shown_state)
+    rendered = await context.render_in_thread(
+        lambda words: _render_for_audience(task, replace(audience, words=words), shown_state)
+    )
     if not all(
         map(
             is_,
@@ -124,9 +130,14 @@ async def render_task(task: WriteTask, context: WorkerContext, inputs: Mapping[M
     return rendered
 
 
-def _render_for_audience(task: WriteTask, audience: Audience) -> WriteTask:
-    """Render the text of ``task`` for ``audience``, and record which other repositories and which titles it shows."""
+def _render_for_audience(task: WriteTask, audience: Audience, shown_state: State | None = None) -> WriteTask:
+    """Render the text of ``task`` for ``audience``, and record which other repositories and which titles it shows.
+
+    ``shown_state`` is given for a comment that has the words of an earlier release.
+    """
     prepared = get_write_kind(task.action).render(task, task.action, audience)
+    if shown_state is not None:
+        prepared = accept_earlier_words(prepared, shown_state, audience)
     titles = audience.titled if isinstance(task.action, Reply) else ()
     return replace(
         prepared, names=tuple(sorted(audience.named - {task.action.item.repo})), titles=tuple(sorted(titles))

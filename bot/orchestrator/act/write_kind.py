@@ -99,6 +99,8 @@ class WriteKind[ActionT: Action](Record):
     """
     render_preview: Callable[[ActionT, Audience], str | None] = lambda action, audience: None
     """Returns the text that `ecos receive` prints as a preview."""
+    render_undated: Callable[[ActionT, Audience], str | None] | None = None
+    """Returns the text of a maintained comment without today's date, which shows whether the comment has news."""
     earliest_time: Callable[[ActionT, WorkerContext], Instant] = _allow_immediately
     """Returns the earliest time for the action. A ``DesiredStateAction`` also waits while a thread of it is muted."""
     skip_if_unneeded: Callable[[WriteTask, State], WritePerformed | None] = _skip_empty_refresh

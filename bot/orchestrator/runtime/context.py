@@ -125,6 +125,8 @@ class WorkerContext:
         """Whether a survey has finished since the start."""
         self.is_upgrading = False
         """Whether ``EarlierEntries`` is upgrading a log that an earlier version of ecos wrote."""
+        self.earlier_comments: dict[RefreshItemAspect, State] = {}
+        """For each comment that still has the words of an earlier release, a state whose facts it shows."""
         self.unknown_rights: set[RepoId] = set()
         """The repositories with texts of a scan that must be decided again before ecos writes."""
         self.notices = ApiWarningTracker(ports.warn)

@@ -52,11 +52,21 @@ def find_last_decision_time_before_rules(rules_version: int, history: HistoryRea
     """Return the time of the last decision by rules older than ``rules_version``, or 0 if there is none."""
     if not is_log_older_than_rules(rules_version, history):
         return Instant(0)
+    return get_entry_time(history, _find_last_decision_before_rules(rules_version, history))
+
+
+def find_first_decision_time_with_rules(rules_version: int, history: HistoryReader) -> Instant | None:
+    """Return the time of the first decision by ``rules_version`` or later rules, or None if there is none yet."""
+    kind = codec.get_kind_name(Decided)
+    entries = (committed.entry for committed in history.read(_find_last_decision_before_rules(rules_version, history)))
+    return next((get_entry_time(history, entry.index) for entry in entries if entry.kind == kind), None)
+
+
+def _find_last_decision_before_rules(rules_version: int, history: HistoryReader) -> Index:
     indexes = range(history.get_head().index)
-    last = bisect_left(
-        indexes, True, key=lambda after: not is_log_older_than_rules(rules_version, history, Index(after))
+    return Index(
+        bisect_left(indexes, True, key=lambda after: not is_log_older_than_rules(rules_version, history, Index(after)))
     )
-    return get_entry_time(history, Index(last))
 
 
 def build_reimport_request(history: HistoryReader, state: State) -> Proposal | None:

@@ -1,5 +1,6 @@
 """``ecos up`` finishes the work that an earlier release began. ``tests/data/README.md`` describes the archives."""
 
+import asyncio
 import shlex
 import shutil
 import sqlite3
@@ -8,7 +9,7 @@ from contextlib import closing
 
 import pytest
 
-from bot.basics.vocabulary import DAY
+from bot.basics.vocabulary import DAY, HOUR
 from bot.features.pulls.merging.policy_key import turn_on_merging
 from bot.lab.runs import check
 from bot.lab.sandbox import acts
@@ -106,6 +107,19 @@ async def test_open_round_of_an_order_is_merged_and_the_next_one_follows_a_day_l
         assert first.merged_at < second.merged_at
         assert read_default_branch(laptop, second.at.repo)["SECURITY.md"] == b"Write to noor or sam.\n"
     assert laptop.git.forbidden == []
+
+
+@pytest.mark.long
+async def test_upgrade_edits_no_comment_of_a_plan_that_waits_for_its_review(tmp_path, monkeypatch):
+    async with restore_laptop("d32a672e-order", tmp_path, monkeypatch) as laptop:
+        install_script(laptop, "Write to noor.")
+        move_clocks(laptop, HOUR, monkeypatch)  # past the gap between two edits of a roll-up
+        bodies = [comment.body for comment in laptop.store.comments.values()]
+        async with laptop.up(*UP) as up:
+            await up.says("Ctrl-C")
+            await asyncio.sleep(20)
+
+        assert [comment.body for comment in laptop.store.comments.values()] == bodies
 
 
 def list_merged(laptop):

@@ -10,6 +10,7 @@ from bot.features.plans.rollup.write_preparation import (
     detect_outdated_roll_up,
     prepare_roll_up_task,
     render_roll_up_preview,
+    render_undated_roll_up,
 )
 from bot.github.writes.maintained_comment import settle_maintained_comment
 from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
@@ -31,6 +32,7 @@ FEATURE = Feature(
             describe=lambda action, log: f"update the roll-up of {log.format_item(action.item)}",
             render=prepare_roll_up_task,
             render_preview=lambda action, audience: layout.render_roll_up(action.item, audience) or "(no link to show)",
+            render_undated=render_undated_roll_up,
             earliest_time=compute_earliest_write_time,
         ),
     ),

@@ -14,7 +14,6 @@ from bot.basics.vocabulary import Instant, IssueId, ItemState, Relation, RepoId
 from bot.features.plans.rollup.data import BlockedItem, RollupData
 from bot.features.plans.rollup.suggestions import render_suggestions
 from bot.features.plans.rollup.texts import TEXTS
-from bot.github.writes.marker import hash_text
 from bot.orchestrator.say import mermaid
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.reverts import render_revert_notices
@@ -106,26 +105,7 @@ def render_roll_up(
     )
     openings = [f"{opening}\n\n---" for render in ROLL_UP_OPENINGS.rows if (opening := render(item, audience))]
     is_too_long = openings and sum(map(len, (*openings, *parts))) > MAX_LENGTH
-    text = "\n\n".join(filter(None, (*openings, *((parts[0], parts[-1]) if is_too_long else parts))))
-    if last_write is None:
-        return text
-    earlier_heading = _render_heading(data, audience, changed_at, as_earlier=True)
-    return _keep_earlier_wording(text, last_write, (bar_note, goals), heading, earlier_heading)
-
-
-def _keep_earlier_wording(
-    text: str, last_write: WrittenAspect, added_paragraphs: Iterable[str], heading: str, earlier_heading: str
-) -> str:
-    """Return ``text`` as an earlier version worded it, if that is what was last written."""
-    # A comment keeps its earlier wording until it has news, or else an upgrade would edit every roll-up at once.
-    # This step, ``as_earlier`` and the macros ``earlier_states`` can be deleted once ecos no longer upgrades from
-    # the data folder of 0.5. Each roll-up that has had no news since then is edited once at that time.
-    # Up to 0.6, a roll-up counted its goals without listing them, and did not explain its bar.
-    shorter = text
-    for paragraph in filter(None, added_paragraphs):
-        shorter = shorter.replace(f"\n\n{paragraph}", "", 1)
-    earlier_texts = (shorter, shorter.replace(heading, earlier_heading, 1))
-    return next((earlier for earlier in earlier_texts if hash_text(earlier) == last_write.text), text)
+    return "\n\n".join(filter(None, (*openings, *((parts[0], parts[-1]) if is_too_long else parts))))
 
 
 def _render_collapsed_lists(data: RollupData, audience: Audience, texts: TemplateMacros) -> tuple[str, ...]:
@@ -167,11 +147,8 @@ def _render_collapsed_lists(data: RollupData, audience: Audience, texts: Templat
     )
 
 
-def _render_heading(data: RollupData, audience: Audience, changed_at: Instant, *, as_earlier: bool = False) -> str:
-    """Render the top of the roll-up: the plan's name, the progress bar, the counts and the date.
-
-    With ``as_earlier``, the counts are worded as ecos 0.5 worded them.
-    """
+def _render_heading(data: RollupData, audience: Audience, changed_at: Instant) -> str:
+    """Render the top of the roll-up: the plan's name, the progress bar, the counts and the date."""
     texts = TEXTS[audience.language]
     count = data.count
     counts = data.count_by_status()
@@ -185,15 +162,8 @@ def _render_heading(data: RollupData, audience: Audience, changed_at: Instant, *
         "criteria": counts["criteria"],
         "criteria_met": counts["criteria_met"],
     }
-    also_open = count.also_open
-    if as_earlier and any(counts.values()):
-        remainder = texts.earlier_states(**states)
-        # The earlier bar left out the goals. Only a full one is worth an edit.
-        if count.done < count.total:
-            also_open -= count.open_goals
-    else:
-        remainder = texts.states(**states, goals=count.open_goals)
-    filled = count_filled_cells(PROGRESS_BAR_WIDTH, done=count.done, total=count.total, also_open=also_open)
+    remainder = texts.states(**states, goals=count.open_goals)
+    filled = count_filled_cells(PROGRESS_BAR_WIDTH, done=count.done, total=count.total, also_open=count.also_open)
     return texts.head(
         name=audience.render_item_link(data.item),
         bar="█" * filled + "░" * (PROGRESS_BAR_WIDTH - filled),

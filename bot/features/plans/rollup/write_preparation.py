@@ -180,6 +180,12 @@ def choose_roll_up_renderer(item: IssueId, audience: Audience) -> RollUpRenderer
     return partial(render_roll_up, item, audience, draft=render_adoption_draft(item, audience))
 
 
+def render_undated_roll_up(action: RefreshItemAspect, audience: Audience) -> str | None:
+    """Render the roll-up with the date of its last write."""
+    render = choose_roll_up_renderer(action.item, audience)
+    return render(audience.state.written_aspects.get((action.item, action.aspect))) if render else None
+
+
 def _render_if_unchanged(item: IssueId, state: State, render: RollUpRenderer) -> str | None:
     """Return the text of the last write, with its old date, if nothing else has changed. Otherwise return ``None``."""
     own_comment = state.written_aspects.get((item, ROLL_UP_ASPECT))

@@ -6,22 +6,21 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.basics.vocabulary import Duration, Index, Instant, ItemState, Language, Relation, TextId
+from bot.basics.vocabulary import Duration, Instant, ItemState, Language, Relation, TextId
 from bot.config.policy import compute_policy_hash
 from bot.features.plans.rollup import layout as rollup
-from bot.github.writes.marker import append_marker, build_kept_comment_marker, find_marker, hash_text, strip_marker
+from bot.github.writes.marker import append_marker, build_kept_comment_marker, find_marker, strip_marker
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.changes.change import Effect
 from bot.lab.sandbox.faults import FaultSchedule, Rule, TimeoutAfter
 from bot.orchestrator.runtime.limits import ReplicaLimits
 from bot.orchestrator.say import mermaid, replies
 from bot.orchestrator.say.audience import Audience
-from bot.record.fact import LinkEvidenceStated, PlanEntriesParsed, PlanEntry
+from bot.record.fact import LinkEvidenceStated
 from bot.record.link import Evidence, Link, Origin
 from bot.record.message import GraphShown, LinkOriginsShown, StatusShown
 from bot.record.payload import PolicyAdopted
 from bot.record.text import Span
-from bot.state.pending import WrittenAspect
 from bot.text.markdown.reader import parse_markdown
 from tests.features.plans.rollup.harness import ANNA, DAY, PLAN, REPO, build_scene_with_plan
 from tests.replica.harness import ReplicaHarness, build_test_policy, parse_issue_name
@@ -195,44 +194,6 @@ def test_french_rollup_header_puts_each_count_after_its_label() -> None:
     headline = " ".join(play.shown(Language.FRENCH).splitlines()[0].split())
 
     assert "terminés : 0 sur 2 · en attente : 1 · prêts : 1 · modifié le" in headline
-
-
-@pytest.mark.parametrize(
-    ("language", "states", "earlier_states"),
-    [
-        (Language.ENGLISH, "· 1 ready ·", "· 0 waiting · 1 ready ·"),
-        (Language.FRENCH, "· prêts : 1 ·", "· en attente : 0 · prêts : 1 ·"),
-    ],
-)
-def test_rollup_written_by_earlier_version_keeps_its_headline_until_the_plan_changes(
-    language: Language, states: str, earlier_states: str
-) -> None:
-    play = build_scene_with_plan()
-    play.link(play.item(2), Relation.PART_OF, PLAN)
-    earlier_text = play.shown(language).replace(states, earlier_states)
-    assert earlier_states in earlier_text
-    last_write = WrittenAspect(None, hash_text(earlier_text), Index(1), Instant(0))
-
-    assert play.shown(language, last_write) == earlier_text
-
-    play.item(2, "Another title")
-    assert play.shown(language, last_write) == play.shown(language)
-
-
-def test_rollup_that_only_counted_its_goals_lists_them_once_the_plan_changes() -> None:
-    play = build_scene_with_plan()
-    play.link(play.item(2), Relation.PART_OF, PLAN)
-    play.titles[TextId("body")] = "## Remaining work\n- Write the manual"
-    play.tell(PlanEntriesParsed(PLAN, TextId("body"), (PlanEntry(start=20),)))
-    goals = "\n\n**Open goals**\n\n- Write the manual"
-    earlier_text = play.shown().replace(goals, "")
-    last_write = WrittenAspect(None, hash_text(earlier_text), Index(1), Instant(0))
-
-    assert "1 open goal" in earlier_text
-    assert play.shown(Language.ENGLISH, last_write) == earlier_text
-
-    play.item(2, "Another title")
-    assert goals in play.shown(Language.ENGLISH, last_write)
 
 
 def test_edit_that_restates_a_link_does_not_reset_its_blocked_since_date() -> None:

@@ -184,6 +184,7 @@ FEATURE = Feature(
             describe=lambda action, log: f"update the comment on the run of {log.format_item(action.item)}",
             render=_attach_comment_text,
             render_preview=lambda action, audience: render_run_comment(action.item, audience),
+            render_undated=lambda action, audience: render_run_comment(action.item, audience),
             earliest_time=_compute_earliest_write_time,
             skip_if_unneeded=_skip_if_unchanged,
         ),
