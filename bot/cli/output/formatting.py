@@ -17,6 +17,7 @@ from bot.basics.vocabulary import DAY, HOUR, Instant, IssueRef, Permission, Repo
 from bot.cli.output.times import localize_times
 from bot.config.plain_text import strip_quotes
 from bot.system.clock import wall_clock
+from bot.text.advice import indent_commands
 from bot.text.emoji import is_hidden_at
 from bot.text.folds import join_folded_rows
 
@@ -112,6 +113,11 @@ def quote_lines(text: str, margin: str = "") -> str:
 
 def collapse_whitespace(text: str) -> str:
     return " ".join(text.split())
+
+
+def lay_out_message(markdown: str) -> str:
+    """Return a fact and its labelled commands as plain text, with each command on an indented line."""
+    return indent_commands("\n".join(map(collapse_whitespace, strip_github_markup(markdown).split("\n"))))
 
 
 def truncate_to_minute(stamp: str) -> str:

@@ -1,4 +1,4 @@
-"""``ecos brief``: prints at most seven lines on what needs a person's attention. It changes nothing."""
+"""``ecos brief``: prints at most seven things that need a person. It changes nothing."""
 
 from collections.abc import Mapping, Sequence
 from copy import replace
@@ -39,15 +39,13 @@ from bot.system.sleeps import Sleep, load_sleeps
     flag_value="1d",
     help="Show only what began since TIME, such as 2026-11-05 or 7d. Without TIME, one day.",
 )
-@click.option(
-    "--all", "everything", is_flag=True, help="Print a line for every reminder, not only the most urgent ones."
-)
+@click.option("--all", "everything", is_flag=True, help="List every reminder, not only the most urgent ones.")
 @json_option("Print JSON, with all evidence.")
 @pass_environment
 def brief_command(environment: Mapping[str, str], since: str | None, everything: bool) -> None:
-    """Say in at most seven lines what needs a person, the most urgent first.
+    """List at most seven things that need a person, the most urgent first.
 
-    Each line begins with its kind, such as review or stale. `ecos silence stale ITEM for 14d` hides that reminder
+    Each begins with its kind, such as review or stale. `ecos silence stale ITEM for 14d` hides that reminder
     for two weeks. docs/reference/plans.md explains the kinds.
     """
     with open_ledger_view(environment) as ledger:
@@ -89,7 +87,7 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
         if sleeps and not wants_json():
             print_safe_text(_describe_sleeps(sleeps), err=True)
         if silence_count and not wants_json():
-            print_safe_text(f"Silences in force: {silence_count}. `ecos silenced` lists them.", err=True)
+            print_safe_text(f"Silences in force: {silence_count}.\n  List them: `ecos silenced`", err=True)
 
 
 def _list_sleeps(environment: Mapping[str, str], since: Instant) -> list[Sleep]:
@@ -113,7 +111,9 @@ def _show_entries(entries: Sequence[tuple[Entry, int]], audience: Audience) -> N
         first_line, *other_lines = describe_entry(entry, audience, more, in_lines=True).split("\n")
         rows.append((entry.rule, since, first_line))
         rows += (("", "", line) for line in other_lines if line)
-        piped_lines.append(_format_piped_line(entry.rule, since, describe_entry(entry, audience, more)))
+        piped_lines.append(
+            _format_piped_line(entry.rule, since, describe_entry(entry, audience, more).replace("\n", "  "))
+        )
     show_table(("kind", "since", "what"), rows, "\n".join(piped_lines))
 
 

@@ -6,7 +6,7 @@ from copy import replace
 from bot.basics.vocabulary import IssueId
 from bot.cli.client.ledger import LedgerView, open_ledger_view
 from bot.cli.client.service import fetch_bot_report, find_present_time, read_live_facts
-from bot.cli.output.formatting import collapse_whitespace, strip_github_markup
+from bot.cli.output.formatting import lay_out_message
 from bot.features.oversight.awareness.next_step.finder import StepFinder
 from bot.features.oversight.awareness.next_step.step import NextStep
 from bot.features.oversight.awareness.next_step.wording import (
@@ -58,7 +58,8 @@ def describe_next_step(step: NextStep, audience: Audience, *, with_reason: bool)
             for turns in group_equal(step.other_turns, lambda turn: turn.cause)
         ),
     )
-    yield from (collapse_whitespace(strip_github_markup(text)) for text in texts if text)
+    for text in filter(None, texts):
+        yield from lay_out_message(text).split("\n")
 
 
 def format_command(words: Sequence[str]) -> str:

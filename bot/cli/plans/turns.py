@@ -13,6 +13,7 @@ from bot.features.agents.runs.turns.finder import TurnFinder
 from bot.features.agents.runs.turns.texts import render_turn_with_mover
 from bot.orchestrator.why.bot_report import BotReport
 from bot.state.views import get_issue_ref
+from bot.text.advice import get_fact, list_command_lines
 from bot.work.plan import find_remaining_items
 
 
@@ -50,10 +51,11 @@ def print_turns(rows: list[TurnRow]) -> None:
 
 
 def describe_turns(rows: list[TurnRow]) -> Iterator[str]:
-    """Yield one line for each cause, those of a person first. The status says already what is blocked."""
+    """Yield each cause with its commands, those of a person first. The status says already what is blocked."""
     persons_first = sorted(rows, key=lambda row: row["who"] is not Mover.PERSON)
     for cause in dict.fromkeys(row["cause"] for row in persons_first):
         first, *others = (row for row in rows if row["cause"] is cause)
         if cause is not TurnCause.BLOCKED:
             more = f" {len(others)} more like this." if others else ""
-            yield collapse_whitespace(first["text"]) + more
+            yield collapse_whitespace(get_fact(first["text"])) + more
+            yield from (f"  {line}" for line in list_command_lines(first["text"]))

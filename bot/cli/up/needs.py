@@ -11,10 +11,9 @@ from bot.app.wiring import Bot
 from bot.basics.vocabulary import RepoId
 from bot.cli.notify.messenger import Messenger
 from bot.cli.output.formatting import (
-    collapse_whitespace,
+    lay_out_message,
     replace_hidden_characters,
     requote_code_spans,
-    strip_github_markup,
 )
 from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.oversight.awareness.need_texts import describe_entry
@@ -50,7 +49,7 @@ class NeedsTracker:
         """For the key of each review that was announced, the newest commits while it was known."""
 
     def describe_new_needs(self, audience: Audience, live: LiveFacts, synced_repos: Collection[RepoId]) -> list[str]:
-        """Return a line for each entry that needs a person and has not been announced.
+        """Return the message of each entry that needs a person and has not been announced.
 
         Only the repositories in ``synced_repos`` count, since what waited in the others may have ended while
         ecos was off.
@@ -68,11 +67,11 @@ class NeedsTracker:
             if entry.rule is NeedKind.REVIEW and entry.item:
                 self._announced_heads[entry.key] = _list_heads(entry, audience)
         lines = [
-            collapse_whitespace(requote_code_spans(strip_github_markup(describe_entry(entry, audience))))
+            requote_code_spans(lay_out_message(describe_entry(entry, audience)))
             for entry in new_entries[:MAX_LINES_AT_ONCE]
         ]
         if new_entries[MAX_LINES_AT_ONCE:]:
-            lines.append(f"{len(new_entries[MAX_LINES_AT_ONCE:])} more, which `ecos brief --all` lists.")
+            lines.append(f"{len(new_entries[MAX_LINES_AT_ONCE:])} more.\n  List all: `ecos brief --all`")
         return lines
 
     def _select_new_entries(self, entries: Sequence[Entry], audience: Audience) -> list[Entry]:

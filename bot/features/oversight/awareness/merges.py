@@ -11,6 +11,7 @@ from bot.features.pulls.merging.texts import describe_stage
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.landings import LANDINGS, Landing
 from bot.state.feature_tables.merges import find_merge_request, list_pulls_awaiting_merge
+from bot.text.advice import join_messages
 from bot.text.templates import Markdown
 
 
@@ -55,9 +56,11 @@ def describe_half_merge(half: HalfMerge, next_step: Markdown, audience: Audience
         merge = find_merge_request(pull, audience.state)
         words = describe_stage(merge[1], audience, language) if merge else ""
         stopped.append(texts.not_merged(item=audience.render_item_link(pull), words=words))
-    return texts.half_merged(
+    text = texts.half_merged(
         item=audience.render_item_link(half.plan) + audience.render_title(half.plan),
+        merged_count=len(half.merged),
+        total=len(half.merged) + len(half.stopped),
         merged=Markdown(", ").join(merged),
-        stopped=Markdown(" ").join(stopped),
-        step=next_step,
+        stopped=join_messages(stopped),
     )
+    return join_messages((text, next_step))

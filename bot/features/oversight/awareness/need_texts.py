@@ -1,4 +1,4 @@
-"""Words each entry of the list of needs as a line that says what waits and what to do."""
+"""Words each entry of the list of needs as a fact, and the commands that it advises."""
 
 from collections.abc import Sequence
 
@@ -7,7 +7,7 @@ from bot.features.agents.batches.left_out import describe_left_out_repositories
 from bot.features.agents.recurring_changes.texts import describe_trouble
 from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.runs.turn import Mover, Turn
-from bot.features.agents.runs.turns.texts import leave_to_operator, render_turn
+from bot.features.agents.runs.turns.texts import leave_to_machine_owner, render_turn
 from bot.features.oversight.awareness.merges import describe_half_merge
 from bot.features.oversight.awareness.needs import Entry, NeedKind
 from bot.features.oversight.awareness.next_step.finder import StepFinder
@@ -39,6 +39,7 @@ from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReviewStage
 from bot.state.feature_tables.repairs import get_repair_state
 from bot.state.feature_tables.shared_runs import SHARED_RUN_MEMBERS
 from bot.state.reachability import find_unreachable_repos
+from bot.text.advice import join_messages
 from bot.text.templates import Markdown
 from bot.work.pulls import list_issues_worked_on
 
@@ -46,7 +47,7 @@ from bot.work.pulls import list_issues_worked_on
 def describe_entry(
     entry: Entry, audience: Audience, more: int = 0, language: Language | None = None, *, in_lines: bool = False
 ) -> str:
-    """Render ``entry`` as one line that says what waits and what to do.
+    """Render ``entry`` as its fact and its labelled commands, which ``bot.text.advice`` takes apart.
 
     ``more`` is the number of omitted entries to mention. ``language`` replaces the audience's language.
     With ``in_lines``, the next step and the command that shows the review each begin a line of their own.
@@ -74,7 +75,7 @@ def describe_entry(
         if untried := [pull for pull in reviewed if is_test_install_due(pull, state)]:
             text = texts.untried(text=text, name=_name_items(untried, audience, language))
     if entry.item is None:
-        text = leave_to_operator(text, audience, language)
+        text = leave_to_machine_owner(text, audience, language)
     line = str(texts.with_more(text=text, more=more))
     if in_lines and entry.item and _lacks_review_command(entry, audience):
         return f"{line}\n{texts.review_command(name=str(audience.render_short_name(entry.item)))}"
@@ -109,7 +110,7 @@ def _describe_item_entry(entry: Entry, audience: Audience, language: Language, b
         step = render_step(StepFinder(audience, entry.live).find_step(entry.item), audience, language)
         text = describe_half_merge(entry.half_merge, before_step + step, audience, language)
     elif entry.rule in (NeedKind.BRANCH_RED, NeedKind.BRANCH_UNTESTED):
-        text = Markdown(" ").join([item, describe_harm(entry.item, audience, language) or Markdown("")])
+        text = join_messages((item, describe_harm(entry.item, audience, language) or Markdown()))
     elif entry.rule is NeedKind.REVIEW:
         text = _describe_review_entry(entry, audience, language, before_step)
     elif entry.rule is NeedKind.PIN:
@@ -117,8 +118,8 @@ def _describe_item_entry(entry: Entry, audience: Audience, language: Language, b
         text = texts.pin(item=item, words=words or "")
     elif entry.rule is NeedKind.REPAIR:
         name = str(audience.render_short_name(_find_run_target(entry.turns[0].item, audience)))
-        text = texts.repair(item=item, name=name, profile=entry.turns[0].profile, is_practice=state.is_practice)
-        text = leave_to_operator(text, audience, language)
+        text = texts.repair(item=item, name=name, profile=entry.turns[0].profile, is_sandbox=state.is_practice)
+        text = leave_to_machine_owner(text, audience, language)
     elif entry.rule is NeedKind.STALLED:
         text = describe_equal_turns(entry.turns, audience, language)
     elif entry.rule is NeedKind.RECURRING_CHANGE:
@@ -130,11 +131,11 @@ def _describe_item_entry(entry: Entry, audience: Audience, language: Language, b
     elif entry.rule is NeedKind.MANUAL_STEP:
         text = texts.manual_step(item=item, address=Markdown(f"{pages}/issues/{number}"))
     elif entry.rule is NeedKind.PROPOSAL and entry.page_url:
-        text = texts.proposal_page(item=item, address=Markdown(entry.page_url))
+        text = texts.draft_page(item=item, address=Markdown(entry.page_url))
     elif entry.rule is NeedKind.PROPOSAL:
         comment = OPEN_DRAFTS.of(state)[DraftId(entry.name)].comment
         address = Markdown(f"{pages}/issues/{number}#issuecomment-{comment}")
-        text = texts.proposal(item=item, draft=entry.name, address=address, in_thread=in_thread)
+        text = texts.draft(item=item, draft=entry.name, address=address, in_thread=in_thread)
     else:
         text = texts.stopped(item=item, name=str(audience.render_short_name(entry.item)), in_thread=in_thread)
     return text
@@ -170,7 +171,7 @@ def _describe_review_entry(entry: Entry, audience: Audience, language: Language,
         repository = audience.state.repositories[item.repo].snapshot.name
         address = Markdown(entry.page_url or f"{audience.pages}/{repository}/pull/{item.number}")
         if is_obstructed and step.item == item and (obstacle := explain_obstacle(step, audience, language)):
-            words = Markdown(" ").join((obstacle, before_step + render_step(step, audience, language)))
+            words = join_messages((obstacle, before_step + render_step(step, audience, language)))
             return _describe_obstructed_pull(item, words, address, audience, language)
         text = _describe_review(item, address, audience, language)
     if not is_obstructed:
@@ -181,7 +182,7 @@ def _describe_review_entry(entry: Entry, audience: Audience, language: Language,
         render_step_reason(step, audience, language),
         before_step + render_step(step, audience, language),
     )
-    return Markdown(" ").join(filter(None, sentences))
+    return join_messages(sentences)
 
 
 def _describe_plan_review(plan: IssueId, entry: Entry, audience: Audience, language: Language) -> Markdown:
@@ -189,19 +190,19 @@ def _describe_plan_review(plan: IssueId, entry: Entry, audience: Audience, langu
     objections = [found for found in list_plan_objections(entry.pulls, audience) if found.item == plan]
     review = PLAN_REVIEWS.of(audience.state).get(plan)
     texts = TEXTS[language]
-    remarks = [*describe_left_out_repositories(plan, audience, language)]
+    notes = [*describe_left_out_repositories(plan, audience, language)]
     if doubtful:
-        remarks.append(texts.doubtful_issues(count=len(doubtful), names=_name_items(doubtful, audience, language)))
+        notes.append(texts.doubtful_issues(count=len(doubtful), names=_name_items(doubtful, audience, language)))
     if objections:
         is_outdated = all(found.is_outdated for found in objections)
         is_under_review = review is not None and review.stage is PlanReviewStage.RUNNING
-        remarks.append(texts.plan_findings(is_outdated=is_outdated, is_under_review=is_under_review))
+        notes.append(texts.plan_findings(is_outdated=is_outdated, is_under_review=is_under_review))
     return texts.plan_review(
         item=audience.render_item_link(plan) + audience.render_title(plan),
         name=str(audience.render_short_name(plan)),
         pulls=_name_items(entry.pulls, audience, language),
         unfinished=entry.unfinished_count,
-        remarks=Markdown("; ").join(remarks),
+        notes=Markdown("; ").join(notes),
         address=Markdown(entry.page_url),
         in_thread=audience.where is not None,
     )

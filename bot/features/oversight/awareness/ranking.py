@@ -6,7 +6,7 @@ The current time is taken from ``audience.now``.
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
-from bot.basics.vocabulary import Instant, IssueId, Language
+from bot.basics.vocabulary import Instant, IssueId, Language, RepoId
 from bot.features.agents.runs.fault_names import read_fault_names
 from bot.features.agents.runs.texts import quote_question
 from bot.features.oversight.awareness import ci_outages, concerns
@@ -21,10 +21,12 @@ from bot.features.oversight.awareness.signal import (
     RuleSilence,
 )
 from bot.orchestrator.say.audience import Audience
+from bot.state.base_branches import find_configured_base
 from bot.state.feature_tables.attempts import AGENT_RUNS, find_intervention_reason
 from bot.state.feature_tables.holds import HOLD_TABLES, find_open_question
 from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.feature_tables.run_requests import lacks_required_label
+from bot.state.feature_tables.uses import MANIFEST_SUMMARIES
 from bot.text.templates import Markdown, MessageTemplates
 from bot.work.reasons import WorkStatus
 from bot.work.repairs import has_revert_failed
@@ -52,7 +54,8 @@ _RULES_WITHOUT_ITEM_LIST = {
 }
 """The rules whose sentence does not list the items of the evidence."""
 _RULES_WITH_COMMAND = {
-    AwarenessRuleId.QUESTION,
+    *_QUESTION_RULES,
+    AwarenessRuleId.UNREPAIRED,
     AwarenessRuleId.RUNNER,
     AwarenessRuleId.GIVEN_BACK,
     AwarenessRuleId.OLD_PIN,
@@ -231,7 +234,7 @@ def find_critical_path(master: IssueId, audience: Audience) -> tuple[IssueId, ..
 
 
 def render_signal(signal: AwarenessSignal, audience: Audience, more: int = 0, language: Language | None = None) -> str:
-    """Render ``signal`` as one sentence, in plain text or, for a thread, in Markdown.
+    """Render ``signal`` as its fact, and below that a labelled line for each command.
 
     ``more`` is the number of further signals of the same rule that have no line. ``language`` replaces the
     audience's language.
@@ -242,6 +245,7 @@ def render_signal(signal: AwarenessSignal, audience: Audience, more: int = 0, la
     values: dict[str, object] = dict(zip(FIGURE_NAMES[signal.rule], signal.figures, strict=True))
     if signal.rule in _RULES_WITH_COMMAND:
         values["in_thread"] = audience.where is not None
+        values["name"] = str(audience.render_short_name(signal.item))
     if signal.rule is AwarenessRuleId.CRITICAL_PATH:
         values["master"] = audience.render_item_link(evidence[0])
         values["review_reasons"] = _explain_review(signal.item, audience, language)
@@ -267,6 +271,7 @@ def render_signal(signal: AwarenessSignal, audience: Audience, more: int = 0, la
         values |= read_fault_names(attempt.set_up_fault if attempt else None, audience)
         values["name"] = str(audience.render_short_name(shown_by))
         values["repository"] = str(audience.state.repositories[shown_by.repo].snapshot.name)
+        values["base"] = _name_base_branch(shown_by.repo, audience)
     if signal.rule is AwarenessRuleId.OLD_PIN:
         values |= build_old_pin_values(signal.item, audience)
     if signal.rule in ci_outages.CI_OUTAGE_RULES:
@@ -278,10 +283,8 @@ def render_signal(signal: AwarenessSignal, audience: Audience, more: int = 0, la
         need = find_intervention_reason(signal.item, audience.state)
         values["words"] = Markdown(quote_question(question_text, need) if question_text else "")
         if signal.rule is AwarenessRuleId.QUESTION:
-            values["command"] = f"ecos answer '{audience.render_short_name(signal.item)}'"
             values["needs_no_change"] = bool(question and question.unchanged_in)
-            has_failed = has_revert_failed(signal.item, audience.state)
-            values["failed_revert"] = str(audience.render_short_name(signal.item)) if has_failed else ""
+            values["has_revert_failed"] = has_revert_failed(signal.item, audience.state)
             values["is_at_pull"] = is_persons_pull(signal.item, audience.state)
     elif signal.rule not in _RULES_WITHOUT_ITEM_LIST:
         names = Markdown(", ").join(map(audience.render_item_link, evidence[:MAX_NAMED_ITEMS]))
@@ -290,6 +293,12 @@ def render_signal(signal: AwarenessSignal, audience: Audience, more: int = 0, la
     item = audience.render_item_link(signal.item) + audience.render_title(signal.item)
     text = getattr(texts, signal.rule.name.lower())(item=item, **values)
     return str(texts.with_more(text=text, more=more))
+
+
+def _name_base_branch(repo: RepoId, audience: Audience) -> str:
+    """Return the name of the branch that agents start from, or nothing if ecos has not read it."""
+    summary = MANIFEST_SUMMARIES.of(audience.state).get(repo)
+    return find_configured_base(audience.state, repo) or (summary.default_branch if summary else "")
 
 
 def _explain_review(item: IssueId, audience: Audience, language: Language) -> Markdown:

@@ -10,6 +10,7 @@ from bot.orchestrator.say.wording import format_day, format_end_time, format_min
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.state.repo_settings import find_master_issues
+from bot.text.advice import indent_commands
 from bot.text.templates import Markdown, MessageTemplates
 
 TEXTS = MessageTemplates(__file__)
@@ -96,7 +97,7 @@ class DigestShown(Message):
         status = "" if self.since is None else render_status_in_thread(self.since, audience, prepared)
         rows = [
             say.digest_row(
-                text=Markdown(render_signal(line.signal, audience, line.more)),
+                text=Markdown(indent_commands(render_signal(line.signal, audience, line.more))),
                 rule=line.signal.rule,
                 since=format_day(line.signal.since),
             )

@@ -1,4 +1,4 @@
-"""Renders a turn as sentences that say what happens next, or what a person must do."""
+"""Renders a turn: what happens next or what a person must do, and then the labelled commands."""
 
 from copy import replace
 from typing import TypedDict
@@ -28,7 +28,7 @@ from bot.work.texts import render_reasons
 from bot.work.unlinking import list_unlink_commands
 
 TEXTS = MessageTemplates(__file__)
-_CAUSES_FOR_OPERATOR = (
+_CAUSES_FOR_MACHINE_OWNER = (
     TurnCause.STANDS_BACK,
     TurnCause.NO_RUNNER,
     TurnCause.NO_SCRIPT,
@@ -86,10 +86,10 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
         reasons=render_reasons(reasons, audience.render_item_link, language, audience.words),
         in_thread=audience.where is not None,
         can_drop=bool(is_dropped_work and turn.pull and can_drop_take_out(named_item, turn.pull, audience.state)),
-        is_practice=audience.state.is_practice,
+        is_sandbox=audience.state.is_practice,
         **read_fault_names(fault, audience),
     )
-    return leave_to_operator(text, audience, language) if turn.cause in _CAUSES_FOR_OPERATOR else text
+    return leave_to_machine_owner(text, audience, language) if turn.cause in _CAUSES_FOR_MACHINE_OWNER else text
 
 
 def _render_refused_runner(item: IssueId, version: str, audience: Audience, language: Language) -> Markdown:
@@ -99,7 +99,7 @@ def _render_refused_runner(item: IssueId, version: str, audience: Audience, lang
         bot_version=__version__,
         is_newer=is_newer(version, __version__),
     )
-    return leave_to_operator(text, audience, language)
+    return leave_to_machine_owner(text, audience, language)
 
 
 def _is_all_work_dropped(plan: IssueId, audience: Audience) -> bool:
@@ -107,9 +107,9 @@ def _is_all_work_dropped(plan: IssueId, audience: Audience) -> bool:
     return bool(progress.pieces) and not progress.has_work
 
 
-def leave_to_operator(text: Markdown, audience: Audience, language: Language) -> Markdown:
+def leave_to_machine_owner(text: Markdown, audience: Audience, language: Language) -> Markdown:
     """Return ``text``, whose remedy needs a terminal. The readers of a thread are told that this is not their step."""
-    return TEXTS[language].for_operator(text=text) if audience.where else text
+    return TEXTS[language].for_machine_owner(text=text) if audience.where else text
 
 
 def _find_item_for_command(turn: Turn, audience: Audience) -> IssueId:

@@ -55,7 +55,7 @@ class StepDescription(Record, kw_only=True):
     cause: TurnCause | None
     can_merge: bool
     words: str
-    """What to do, or who moves."""
+    """What to do, or who moves, and below that the labelled commands. ``bot.text.advice`` takes them apart."""
     reason: str
     """What stops the merge. A view that shows the pull requests says that already."""
     button: str
@@ -92,7 +92,7 @@ def describe_step(
 def render_step(
     step: NextStep, audience: Audience, language: Language, format_command: FormatCommand | None = None
 ) -> Markdown:
-    """Render the sentence that says what to do next, or who moves. A step that is none has no words."""
+    """Render what to do next, or who moves, and then its commands. A step that is none has no words."""
     render_command = partial(_render_command, audience=audience, language=language, format_command=format_command)
     doubt = step.doubt
     requested = step.merge.requested
@@ -114,7 +114,6 @@ def render_step(
         cancel=render_command("merge", requested, "--cancel") if requested else "",
         repair=render_command("repair", repaired, *(("TEXT",) if needs_words else ())),
         close=render_command("close", step.scope) if audience.where else "",
-        in_thread=audience.where is not None,
     )
 
 

@@ -8,6 +8,7 @@ from bot.features.oversight.awareness.next_step.wording import FormatCommand, re
 from bot.features.oversight.awareness.period.status import PeriodStatus, PlanStatus, list_obstacles
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import MAX_LIST_CHARS, format_day, format_minute, take_rows_that_fit
+from bot.text.advice import indent_commands
 from bot.text.escape import quote_as_code
 from bot.text.templates import Markdown, MessageTemplates
 from bot.work.texts import render_also_open, render_reasons, render_status
@@ -100,7 +101,7 @@ def _render_plan(
     yield from render_list(texts.on_hold(), status.on_hold, render_stuck_item)
     yield from render_list(texts.in_progress(), status.in_progress, render_item)
     if status.step and (step := render_step(status.step, audience, language, format_command)):
-        yield f"- {' '.join(step.split())}"
+        yield f"- {indent_commands(step)}"
     yield from render_list(texts.ready(), status.ready[:MAX_READY_ROWS], render_item)
     yield from render_list(texts.tasks(), status.tasks, quote_as_code)
     if status.suggestion_count:
