@@ -27,6 +27,11 @@ def join_messages(messages: Iterable[Markdown]) -> Markdown:
     return Markdown("\n").join((fact, *commands))
 
 
+def fit_on_one_line(message: str) -> str:
+    """Return ``message`` with its commands behind its fact, for a pipe or a JSON value."""
+    return str(message).replace("\n", " ")
+
+
 def indent_commands(message: str) -> str:
     """Indent the commands of ``message`` below its fact, for a terminal or an entry of a list."""
     return "\n  ".join((str(get_fact(message)), *list_command_lines(message)))

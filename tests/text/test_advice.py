@@ -13,7 +13,9 @@ def test_fact_has_no_command_and_stays_markdown():
 
 
 def test_joined_messages_have_all_facts_first_and_each_command_once():
-    joined = join_messages((STOPPED, Markdown(), Markdown("It blocks web#8."), Markdown("\nResume: `ecos release 'web#7'`")))
+    joined = join_messages(
+        (STOPPED, Markdown(), Markdown("It blocks web#8."), Markdown("\nResume: `ecos release 'web#7'`"))
+    )
     assert get_fact(joined) == "web#7 was stopped. It blocks web#8."
     assert list_command_lines(joined) == ["Resume: `ecos release 'web#7'`"]
 

@@ -53,7 +53,7 @@ def test_dependency_closed_as_not_planned_blocks_until_unlinked_and_appears_in_b
 
     assert standing(harness, FLUENCE) == "dropped; not planned"
     assert standing(harness, CHORE) == f"blocked; waits for {FLUENCE}, which was dropped"
-    assert "which was dropped. Is it still wanted?" in brief(harness)
+    assert "Remove the dependency" in brief(harness)
     assert f"ecos unlink '{CHORE}' depends-on '{FLUENCE}'" in brief(harness)
     assert harness.list_labels(CHORE) == ["blocked"]
     harness.comment_and_settle("anna", CHORE, f"/ecos unlink {FLUENCE}")

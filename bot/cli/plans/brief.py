@@ -29,6 +29,7 @@ from bot.orchestrator.why.waits import describe_wait_for_github
 from bot.state.views import get_issue_ref
 from bot.system.clock import wall_clock
 from bot.system.sleeps import Sleep, load_sleeps
+from bot.text.advice import fit_on_one_line
 
 
 @click.command("brief")
@@ -112,7 +113,7 @@ def _show_entries(entries: Sequence[tuple[Entry, int]], audience: Audience) -> N
         rows.append((entry.rule, since, first_line))
         rows += (("", "", line) for line in other_lines if line)
         piped_lines.append(
-            _format_piped_line(entry.rule, since, describe_entry(entry, audience, more).replace("\n", "  "))
+            _format_piped_line(entry.rule, since, fit_on_one_line(describe_entry(entry, audience, more)))
         )
     show_table(("kind", "since", "what"), rows, "\n".join(piped_lines))
 
@@ -153,7 +154,7 @@ def _build_json_entry(entry: Entry, more: int, audience: Audience) -> ReminderJs
         "evidence": [get_issue_ref(state, item) for item in evidence],
         "cause": entry.turns[0].cause if entry.turns else None,
         "figures": dict(zip(FIGURE_NAMES[signal.rule], signal.figures, strict=True)) if signal else {},
-        "text": describe_entry(entry, audience),
+        "text": fit_on_one_line(describe_entry(entry, audience)),
         "more": more,
         "silence": format_silence_command(signal, audience) if signal else None,
         "next_step": describe_step(step, audience, audience.language) if step else None,

@@ -41,6 +41,7 @@ from bot.state.imports import SCANS
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
 from bot.state.views import get_issue_ref, list_parked_causes
+from bot.text.advice import fit_on_one_line
 from bot.work.activity import PlanActivity, assess_plan_activity, sort_plans_by_activity
 from bot.work.plan import is_finished_plan
 from bot.work.ranking import RankedItem, find_open_items, group_by_status
@@ -171,7 +172,7 @@ class PlanReport:
         sources = needs | dict.fromkeys(list_advice(all_signals), self._audience)
         relevant = [entry for entry in sources if not entry.item or entry.item.repo in self._repos]
         return [
-            self._describe_reminder(entry, describe_entry(entry, sources[entry], more))
+            self._describe_reminder(entry, fit_on_one_line(describe_entry(entry, sources[entry], more)))
             for entry, more in select_brief_entries(relevant)
         ]
 

@@ -75,9 +75,9 @@ def test_brief_names_what_is_in_doubt_and_gives_the_next_step_a_line_only_on_a_t
     assert ecos("brief").out.splitlines()[0].endswith(text)
 
     monkeypatch.setattr("bot.cli.output.markdown.is_stdout_terminal", lambda: True)
-    header, need, step, hint, *_ = ecos("brief").out.splitlines()
+    header, need, step, *commands = ecos("brief").out.splitlines()
 
     assert header.split() == ["KIND", "SINCE", "WHAT"]
     assert need.strip().endswith("http://127.0.0.1/review")
-    assert step.strip().startswith("Next: mend what the reviewer objects to")
-    assert hint.strip() == f"`ecos plan '{night.plan}'` shows the review."
+    assert step.strip().startswith("Next: fix what the reviewer objects to")
+    assert f"Review: `ecos plan '{night.plan}'`" in map(str.strip, commands)

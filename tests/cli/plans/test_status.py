@@ -149,7 +149,7 @@ def test_stopped_plan_says_once_that_it_was_stopped_and_names_only_the_command_o
 
     assert "It is on hold: waits, since a person stopped its run. " in shown
     assert shown.partition("Your turn: ")[2].startswith(f"{night.plan} ")
-    assert shown.endswith(f"was stopped. `ecos release '{night.plan}'` lets agents take it again.")
+    assert shown.endswith(f"Resume: `ecos release '{night.plan}'`")
     assert "/ecos release" not in shown + show_on_terminal(night, night.issues[0])
 
 
@@ -163,5 +163,5 @@ def test_status_and_brief_agree_on_a_proposal_in_an_old_log(ecos, monkeypatch, b
     for command in (status, brief):
         monkeypatch.setattr(command, "fetch_bot_report", lambda _: report)
 
-    assert ("has a proposal" in ecos("brief", "--all").out) == awaits_approval
+    assert ("has a draft" in ecos("brief", "--all").out) == awaits_approval
     assert (json.loads(ecos("status", HERE, "--json").out)["next_step"]["who"] == "person") == awaits_approval

@@ -199,7 +199,7 @@ def test_practice_without_an_agent_names_no_command_that_starts_the_real_install
         status = terminal.run(f"{ecos} run status")
 
     said = "".join(result.stdout + result.stderr for result in (split, approval, status))
-    assert "Start the practice anew" in said, said
+    assert "Restart the sandbox" in said, said
     assert not re.search(r"`ecos (up|run --agent)", printed + said), printed + said
 
 

@@ -25,7 +25,7 @@ async def test_new_user_finishes_a_plan_with_ecos_up_and_no_prior_configuration(
         assert (await laptop.run("track", "core#1"))[0] == 0
         code, proposal = await laptop.run("split", "core#1")
         assert (code, "Draw a chart" in proposal) == (0, True), proposal
-        await up.says("has a proposal")
+        await up.says("has a draft")
         await move_chart_to_app(laptop)
         laptop.act(acts.Comment, "core", 1, "/ecos approve --no-together")
 

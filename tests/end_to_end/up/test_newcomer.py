@@ -32,7 +32,7 @@ async def test_newcomer_gets_tested_work_in_two_private_repositories(laptop):
         proposal = await up.says("Read and approve it: ")
         home = (await browser.get("/")).text
         assert "A proposal waits for your approval" in home
-        assert home.count("Review the proposed issues") == 1
+        assert home.count("Review the draft") == 1
         assert "ecos sees no tests to run in noor/app" in (await browser.get(proposal)).text
 
         laptop.act(acts.WriteFile, "app", "Makefile", "test:\n")

@@ -38,7 +38,7 @@ async def test_splitting_a_french_plan_file_leads_to_pull_requests_in_two_privat
         await up.says("Dashboard: ")
         code, proposal = await laptop.run("split", f"core:{PATH}", "--yes")
         assert (code, "Afficher la courbe" in proposal) == (0, True), proposal
-        await up.says("has a proposal")
+        await up.says("has a draft")
         await asyncio.sleep(1)  # GitHub's times are whole seconds
         laptop.act(acts.Comment, "core", 1, "/ecos approve --no-together")
 

@@ -120,7 +120,7 @@ class User:
         return True
 
     def _remove_dependency(self, line):
-        if found := re.match(r"(\S+) waits for (\S+), which was dropped.*Remove the dependency", line):
+        if found := re.match(r"(\S+) is blocked by (\S+), which was dropped.*\nRemove the dependency", line):
             print(f"the user unlinks {found[1]}")
             self.machine.lab.comment(f"shop/{found[1]}", f"/ecos unlink shop/{found[2]}")
         return bool(found)

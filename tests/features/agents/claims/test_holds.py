@@ -122,7 +122,7 @@ def test_agent_question_holds_the_issue_until_a_person_with_rights_answers() -> 
     (posted,) = harness.list_reply_texts(CHORE)
     assert (posted.count("@anna"), posted.count("@stranger")) == (1, 0)
     assert render_brief_lines(harness)[0].endswith(
-        f"UUID or token? /ecos release`. Answer it in a comment there, or with `ecos answer '{CHORE}' TEXT`."
+        f"UUID or token? /ecos release`.\nAnswer: `ecos answer '{CHORE}' TEXT`"
     )
     for by, words in (("stranger", "Token"), ("rita", "Token"), ("anna", "/ecos status")):
         harness.comment_and_settle(by, CHORE, words)
@@ -296,7 +296,7 @@ def test_done_as_not_planned_leaves_the_issue_open_for_a_person_to_confirm() -> 
     harness.comment_and_settle("anna", CHORE, "Perhaps")
     assert harness.is_open(CHORE)
     assert "To confirm, close it as not planned" in harness.list_reply_texts(CHORE)[0]
-    assert "Close it as not planned" in render_brief_lines(harness)[0]
+    assert "close it as not planned" in render_brief_lines(harness)[0]
     harness.act_and_settle(acts.CloseIssue, "anna", CHORE)
     harness.act_and_settle(acts.ReopenIssue, "anna", CHORE)
 

@@ -90,11 +90,11 @@ def test_step_at_the_start_is_announced_once_and_stays_a_need_when_it_is_assigne
     step = mark(harness, harness.issue)
 
     (line,) = tracker.describe_new_needs(view(harness), harness.collect_live_facts(), harness.state.repositories)
-    assert "is a step for a person, and its turn has come" in line
+    assert "is a manual task" in line
     assert harness.get_item_id(step) not in [signal.item for signal in list_signals(view(harness))]
     harness.act_and_settle(acts.Assign, "anna", step, "anna")
     (entry,) = [entry for entry in read_needs(harness) if entry.rule is NeedKind.MANUAL_STEP]
-    assert "son tour est venu" in describe_entry(entry, view(harness), language=Language.FRENCH)
+    assert "tâche manuelle" in describe_entry(entry, view(harness), language=Language.FRENCH)
 
 
 def test_step_with_a_hold_label_or_an_open_part_is_not_asked_for():

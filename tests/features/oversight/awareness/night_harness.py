@@ -200,7 +200,7 @@ class Night(JointHarness):
             self.comment_and_settle("anna", issue, f"/ecos unlink gerivdb/{later}")
         elif "Remove the dependency" in text:
             self.comment_and_settle("anna", item, f"/ecos unlink gerivdb/{self.name(entry.signal.evidence[0])}")
-        elif dropped := re.search(r"ecos drop '(.*?)'.* or reopen the issue", text):
+        elif dropped := re.search(r"or reopen the issue.*ecos drop '(.*?)'", text, re.DOTALL):
             self.act_and_settle(acts.ReopenIssue, "anna", dropped[1])
         elif "Close it" in text:
             self.act_and_settle(acts.CloseIssue, "anna", item)

@@ -19,7 +19,7 @@ from tests.features.oversight.awareness.needs_harness import find_turn, read_nee
 from tests.runner_calls import EVERYBODY
 
 pytestmark = pytest.mark.slow
-UNTRIED = "No runner has tried to update the required versions"
+UNTRIED = "no test install yet"
 
 
 @pytest.fixture

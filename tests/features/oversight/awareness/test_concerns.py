@@ -21,7 +21,7 @@ from tests.features.oversight.awareness.team import PLAN, Team
 pytestmark = pytest.mark.slow
 
 
-@pytest.mark.parametrize(("words", "said"), [("Depends on", "waits for"), ("Part of", "is part of")])
+@pytest.mark.parametrize(("words", "said"), [("Depends on", "is blocked by"), ("Part of", "is part of")])
 def test_cycle_warning_counts_only_confirmed_links_between_open_items(words: str, said: str) -> None:
     team = Team()
     other = team.add("B", f"{words} #31")
@@ -45,7 +45,7 @@ def test_critical_path_warning_appears_while_the_first_item_is_unassigned_or_idl
     path = find_critical_path(team.get_item_id(PLAN), team.audience())
     assert [*map(team.format_issue_name, path)] == [first, second, third]
     assert team.render_signals_of_rule("critical-path") == [
-        f"{first} `A` is first on the critical path of {PLAN}, and nobody works on it. It holds up {second}, {third}."
+        f"{first} `A` is first on the critical path of {PLAN}, and nobody works on it. It blocks {second}, {third}."
     ]
     found = list_signals(team.audience(4))
     assert [team.format_issue_name(signal.item) for signal in found] == [first, "WAZAA#31"], "each once"
@@ -223,7 +223,7 @@ def test_orphan_warning_appears_only_where_most_issues_belong_to_a_master_issue(
     assert not team.render_signals_of_rule("orphan", 8)
     team.add("C")
     assert team.render_signals_of_rule("orphan", 8) == [
-        "WAZAA#31 `A chore` belongs to no master issue, unlike 3 of the 4 open issues in its repository."
+        "WAZAA#31 `A chore` belongs to no plan, unlike 3 of the 4 open issues in its repository."
     ]
     team.do("edit", PLAN, body="- [ ] #31")
     assert not team.render_signals_of_rule("orphan", 8)
@@ -270,9 +270,7 @@ def test_cycle_of_mixed_link_types_is_reported_only_if_it_blocks_the_item_foreve
     item = team.add("A", words.format(parent))
     assert len(team.state.links_of[team.get_item_id(item)]) == 2
     assert not stuck or build_work_for_readers(team.state, None).find_reasons_against_closing(team.get_item_id(item))
-    assert [f"waits for itself, through {item}." in line for line in team.render_signals_of_rule("circle")] == [
-        True
-    ] * stuck
+    assert [f"itself, through {item}." in line for line in team.render_signals_of_rule("circle")] == [True] * stuck
 
 
 @pytest.mark.parametrize("step", [1, -1])

@@ -109,7 +109,7 @@ def test_later_merge_that_moves_or_keeps_an_unreadable_pin_replaces_the_need(mov
 
 def test_unreadable_pin_costs_no_request_and_ends_with_the_named_command():
     desk = merge_with_kept_pin(current="")
-    assert f"cannot read this version, so then run `ecos silence old-pin '{SECOND}'`" in read_lines(view(desk))[0]
+    assert f"cannot read this pin.\nWhen that is done: `ecos silence old-pin '{SECOND}'`" in read_lines(view(desk))[0]
     assert count_file_requests(desk) == 0
 
     desk.run_terminal_command("silence", "old-pin", SECOND)

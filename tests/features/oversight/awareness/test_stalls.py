@@ -58,7 +58,7 @@ def test_missing_runner_of_an_agent_with_a_token_is_not_started_by_that_name(lan
         Turn(harness.get_item_id(harness.issue), TurnCause.NO_RUNNER, None, "ada"), view(harness), language
     )
 
-    assert "`ecos run` " in words
+    assert "`ecos run`" in words
     assert "--agent" not in words
 
 

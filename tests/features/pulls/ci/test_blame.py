@@ -106,8 +106,8 @@ def test_unstarted_ci_jobs_share_one_brief_line_with_a_link_when_rerun_is_forbid
     assert read_brief(shift) == [
         (
             f"CI does not start the jobs of WAZAA#40, FLUENCE#{number}. GitHub says `{WHY_UNSTARTED[NEVER_STARTED]}` "
-            f"at {PAGES}/{WAZAA}/actions/runs/{run}. Fix that; then press Re-run there, which ecos may not do. "
-            "To do without CI, but not without ecos's own tests, merge with `--without-ci`."
+            f"at {PAGES}/{WAZAA}/actions/runs/{run}. Fix that; then press Re-run there, which ecos may not do.\n"
+            "To rely on ecos's own tests alone, merge with: `--without-ci`"
         )
     ]
     assert "ne démarre pas" in read_brief(shift, Language("fr"))[0]

@@ -65,7 +65,7 @@ def test_merge_leaves_out_an_inferred_pull_request_and_the_views_say_how_to_incl
     desk.end_checks(*PULLS, INFERRED)
     desk.merge()
     assert desk.list_merged() == [*PULLS]
-    assert read_step(desk, desk.plan).words == f"Next: review {INFERRED}, then run `ecos merge '{INFERRED}'`"
+    assert read_step(desk, desk.plan).words == f"Next: review {INFERRED}.\nMerge: `ecos merge '{INFERRED}'`"
     assert advice in read_reply(desk, "/ecos merge")
 
     desk.edit_body("anna", INFERRED, f"Closes #{number}")
@@ -141,7 +141,7 @@ def test_step_of_a_waiting_pull_request_leads_to_the_work_on_the_awaited_issue()
     assert read_step(desk, WAITING).words == f"Your turn: {WAITING} waits for {issue}. Finish that first."
 
     open_pull(desk, INFERRED, f"Print the labels (#{number})")
-    assert read_step(desk, WAITING).words == f"Next: review {INFERRED}, then run `ecos merge '{INFERRED}'`"
+    assert read_step(desk, WAITING).words == f"Next: review {INFERRED}.\nMerge: `ecos merge '{INFERRED}'`"
 
     desk.end_checks(INFERRED)
     desk.merge(INFERRED)

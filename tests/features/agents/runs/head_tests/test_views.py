@@ -43,7 +43,7 @@ def read_brief(harness):
 @pytest.mark.parametrize(
     ("second_test", "ending"),
     [
-        ({"proof": FAILING}, f"Next: mend what fails in {PULL}"),
+        ({"proof": FAILING}, f"Next: fix what fails in {PULL}"),
         ({"outcome": "conflict"}, f"Next: resolve the conflict of {PULL}"),
         ({"proof": SOUND}, f"Next: remove what stops the merge of {PULL}"),
     ],
@@ -78,9 +78,9 @@ def test_comment_names_the_failed_test_before_ci_and_has_it_run_again():
     ("ci", "result", "words"),
     [
         (NEVER_STARTED, {"outcome": "conflict"}, "has a conflict"),
-        (NEVER_STARTED, {"proof": FAILING}, "fails its tests (`test_vat`). Next: mend what fails"),
+        (NEVER_STARTED, {"proof": FAILING}, "fails its tests (`test_vat`). Next: fix what fails"),
         (NEVER_STARTED, {}, "has a check that never started: `build`"),
-        ("failure", {}, "has a failed check (`build`). Next: mend what fails"),
+        ("failure", {}, "has a failed check (`build`). Next: fix what fails"),
         ("success", {}, "` waits for your review: "),
     ],
 )
@@ -169,7 +169,7 @@ def test_summary_names_only_the_first_of_many_failed_tests():
     assert "test_vat_39 and 55 more" in " ".join(terminal[Surface.WHOLE_PLAN].replace("`", "").split())
 
 
-@pytest.mark.parametrize(("proof", "step"), [(FAILING, "Next: mend what fails"), (SOUND, "Next: remove what stops")])
+@pytest.mark.parametrize(("proof", "step"), [(FAILING, "Next: fix what fails"), (SOUND, "Next: remove what stops")])
 def test_next_step_of_a_held_pull_request_is_not_to_watch_it(proof, step, capfd, monkeypatch):
     harness = open_pull_with_ci(NEVER_STARTED)
     report(harness, take_job(harness), proof)
@@ -199,7 +199,7 @@ def test_pull_request_that_failed_the_test_of_its_merge_is_held():
 
     assert "0 of 1 pull request can merge" in summary
     assert "(held)" in summary
-    assert "Next: mend what fails" in summary
+    assert "Next: fix what fails" in summary
     assert summary.count("fails its tests") == 1
 
 
@@ -215,7 +215,7 @@ def test_plan_does_not_offer_the_repair_that_was_asked_for(has_begun):
 
     assert ("works on" if has_begun else "no runner is there") in terminal[Surface.PLAN_SUMMARY]
     for surface in (Surface.PLAN_SUMMARY, Surface.WHOLE_PLAN):
-        assert "mend what fails" not in terminal[surface]
+        assert "fix what fails" not in terminal[surface]
 
 
 def test_stop_for_a_failed_test_stays_while_the_test_has_not_passed():

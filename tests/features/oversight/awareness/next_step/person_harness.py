@@ -92,13 +92,13 @@ class Person:
             self._run(words, "answer")
         elif "`ecos release" in words:
             self._run(words, "release")
-        elif "comment `/ecos approve-text`" in words:
+        elif "`/ecos approve-text`" in words:
             world.bot.comment("anna", item, "/ecos approve-text")
         elif "reopen the issue" in words:
             self._reopen_issues(words)
         elif re.search("Fix it|Finish that pull request", words):
             world.push(pulls[0])
-        elif "or close it" in words:
+        elif "or close it" in words or "Remove the dependency" in words:
             world.drop_issue(item)
         elif "Close it" in words:
             world.do(acts.CloseIssue, item)

@@ -86,7 +86,7 @@ def test_step_in_a_cycle_says_how_to_break_it():
 
 
 @pytest.mark.parametrize(
-    ("opening", "words"), [({"draft": True}, "is a draft. Mark it as ready"), ({"base": "lower"}, "into a side branch")]
+    ("opening", "words"), [({"draft": True}, "Mark it as ready"), ({"base": "lower"}, "into a side branch")]
 )
 def test_step_says_what_sets_a_pull_request_apart(opening, words):
     desk = MergeHarness()
