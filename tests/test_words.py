@@ -9,7 +9,10 @@ import pytest
 from tests.tidy_harness import ROOT
 
 PLACES: dict[str, tuple[str, ...]] = {
-    "order": ("features/agents/recurring_changes/commands.py",),
+    "order": (
+        "cli/plans/recurring_changes.py",
+        "features/agents/recurring_changes/commands.py",
+    ),
     "round": (),
     "look": ("runner/jobs/kinds/look.py",),
     "hold": (
@@ -51,7 +54,7 @@ PLACES: dict[str, tuple[str, ...]] = {
 }
 """The files and folders of ``bot/`` in which each word has its one meaning.
 
-The command ``/ecos orders`` and the job ``look`` take their released names from a class and a module.
+``ecos orders``, ``/ecos orders`` and the job ``look`` take their released names from a function, a class and a module.
 Other released names, such as the field ``order`` of a job or the kind ``head-test-ordered``, need no exception: only
 fields and strings have them.
 """

@@ -146,7 +146,7 @@ COMMANDS_BY_HEADING: dict[str, tuple[Entry, ...]] = {
             COMMENT_COMMANDS_MODULE,
             ("'api#12' from 'web#7'", "'api#12' as depends-on from 'web#7'"),
         ),
-        Entry("orders", "List or end the recurring changes", "plans", ("", "--end 'api#12'")),
+        Entry("orders", "List or end the recurring changes", "plans.recurring_changes", ("", "--end 'api#12'")),
         Entry("graph", "Draw an item with its links, or who uses whom", "plans", ("'api#12' --out plan.svg",)),
         Entry("check", "Say what a pull request waits for, without a running bot", "plans", ("'acme/web#8'",)),
         Entry(

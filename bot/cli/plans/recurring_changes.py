@@ -30,7 +30,7 @@ from bot.state.views import get_issue_ref
 @click.option("--end", "ended", metavar="ITEM", help="End the order of the plan ITEM. The bot must be running.")
 @json_option()
 @pass_environment
-def recurring_changes_command(environment: Mapping[str, str], ended: str | None) -> int:
+def orders_command(environment: Mapping[str, str], ended: str | None) -> int:
     """List the scripts and copies that `ecos split --every` repeats, each with its last and its next round.
 
     The list names the repositories that the last round has left out, such as those whose copy has local changes.
