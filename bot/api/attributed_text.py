@@ -25,7 +25,7 @@ from bot.text.hidden_markup.removal import strip_hidden_markup
 from bot.text.hidden_text import mark_block_quotes_as_untrusted, strip_hidden_text, strip_invisible_characters
 
 TextOrigin = Literal["maintainer", "agent", "outsider"]
-"""The kind of author that a text has: a person with triage rights, an agent, or anybody else."""
+"""The kind of author that a text has: a person with triage access, an agent, or anybody else."""
 
 
 _LEAST_TRUSTED_FIRST: tuple[TextOrigin, ...] = ("outsider", "agent", "maintainer")

@@ -90,7 +90,7 @@ class Caller(TextTrustChecker):
         if item.repo not in self.works:
             raise UserMistake(
                 f"{self.holder} may not work on {self.format_item_name(item)}: "
-                "that needs the repository among its own, and triage rights of its user"
+                "that needs the repository among its own, and triage access for its user"
             )
         return item
 

@@ -133,6 +133,6 @@ class Calls(Record):
                 case Failed(reason=reason, retry_at=None):
                     yield reason
                 case Unparked(choice=UnparkChoice.DROP):
-                    yield "the operator dropped the call"
+                    yield "whoever runs ecos dropped the call"
                 case _:
                     pass

@@ -60,7 +60,7 @@ class OperatorEndpoint:
 
     def __post_init__(self) -> None:
         if not self.token:
-            raise Misconfigured("the operator token is empty: delete its file and start again")
+            raise Misconfigured("the terminal's token is empty: delete its file and start again")
 
     async def handle_request(self, request: Request) -> Response:
         if not _is_direct_local_request(request):

@@ -82,7 +82,7 @@ AGENT_KEYS: Keys = {
         "items": {"type": "string", "pattern": "^[^/]+/[^/]+$"},
     },
     "as": {
-        "description": "The person whose rights it has, once that person has written /ecos agent NAME.",
+        "description": "The person whose permissions it has, once that person has written /ecos agent NAME.",
         **_NAME,
         "pattern": _PERSON_LOGIN_PATTERN,
     },
@@ -163,7 +163,7 @@ SERVER_ONLY_KEYS: Keys = {
     },
     "merge": {
         "description": "Only in the server's file: whether ecos merges pull requests when a person with write "
-        "rights asks for it.",
+        "access asks for it.",
         **_FLAG,
     },
     "merge_method": {
@@ -195,7 +195,7 @@ SERVER_ONLY_KEYS: Keys = {
     },
     "test_pull_requests": {
         "description": "Only in the server's file: whether a runner tests each push to a pull request of somebody "
-        "with write rights, and ecos shows the result as `ecos / tests`.",
+        "with write access, and ecos shows the result as `ecos / tests`.",
         **_FLAG,
     },
     "run_together": {
@@ -275,8 +275,7 @@ SHARED_KEYS: Keys = {
         ]
     },
     "propose_updates": {
-        "description": "Whether a master issue gets a proposal when a linked master issue changes. "
-        "The default is true.",
+        "description": "Whether a master issue gets a draft when a linked master issue changes. The default is true.",
         **_FLAG,
     },
     "hold_labels": {

@@ -53,7 +53,7 @@ def decode_text(data: bytes) -> str:
     if encoding.name != "utf-8" and _UTF8_TAIL.search(data):
         raise _build_not_text_error(data, text)
     if encoding.name != "utf-8" and _SWAPPED_LINE_FEED in text:
-        raise _build_mixed_error("the two byte orders of UTF-16", text.partition(_SWAPPED_LINE_FEED)[0].count("\n") + 1)
+        raise _build_mixed_error("UTF-16LE and UTF-16BE", text.partition(_SWAPPED_LINE_FEED)[0].count("\n") + 1)
     text = _CARRIAGE_RETURN_LINE_END.sub("\n", text.rstrip(_TRAILING_PADDING))
     if data.count(b"\0") == 1 and "\0" in text:  # A line in UTF-16 has several.
         line = text.count("\n", 0, text.index("\0")) + 1

@@ -52,7 +52,7 @@ VARIABLES: tuple[EnvironmentVariable, ...] = (
         "needed for webhooks; during a change the old and the new secret, with a comma between",
     ),
     EnvironmentVariable("ECOS_GITHUB_API_URL", GITHUB_API, "address of GitHub's API; also GHES, GHE.com, the sandbox"),
-    EnvironmentVariable("ECOS_DATA_DIR", DEFAULT_DATA_DIR, "folder of the ledger and of the terminal's token"),
+    EnvironmentVariable("ECOS_DATA_DIR", DEFAULT_DATA_DIR, "folder of the database and of the terminal's token"),
     EnvironmentVariable("ECOS_HOST", "127.0.0.1", "address to listen on"),
     EnvironmentVariable("ECOS_PORT", "8000", "port to listen on; 0 for any"),
     EnvironmentVariable("ECOS_ECOSYSTEM", "", "path of ecosystem.yml; without it, the first installation's owner"),

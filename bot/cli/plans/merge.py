@@ -70,7 +70,7 @@ POLL_INTERVAL_SECONDS = 1.0
 MAX_POLICY_POLLS = 15
 """How many times the bot is asked whether it has read the changed policy."""
 MERGING_OFF_NOTICE = "Merging is off. If you turn it on, ecos merges with your token when you ask for it."
-UNWRAPPED_AGENT_WARNING = "An agent that runs without a wrapper can act as you, and so could ask for it too."
+NO_ISOLATION_WARNING = "An agent that runs without isolation can act as you, and so could ask for it too."
 
 
 @click.command("merge")
@@ -102,7 +102,7 @@ UNWRAPPED_AGENT_WARNING = "An agent that runs without a wrapper can act as you, 
 @click.option(
     "--wait-for-pins",
     is_flag=True,
-    help="Wait until you release a library or update its required version, even if the tests pass with the old one.",
+    help="Wait until you release a library or update its pin, even if the tests pass with the old one.",
 )
 @click.option("--cancel", is_flag=True, help="Cancel the request for the pull requests that are not merged yet.")
 @json_option()
@@ -317,7 +317,7 @@ def _offer_to_enable_merging(
     if may_ask:
         print_safe_text(MERGING_OFF_NOTICE, err=True)
         if not are_all_agents_wrapped(offers):
-            print_safe_text(UNWRAPPED_AGENT_WARNING, err=True)
+            print_safe_text(NO_ISOLATION_WARNING, err=True)
     if file is None:
         raise UserMistake(MERGING_OFF_MESSAGE)
     file = file.resolve()

@@ -1,4 +1,4 @@
-"""``ecos revert``: lists what would be taken back, asks for confirmation, and has the plan for that opened."""
+"""``ecos revert``: lists what would be reverted, asks for confirmation, and has the plan for that opened."""
 
 import time
 from collections.abc import Mapping
@@ -34,7 +34,7 @@ MAX_POLLS = 120
 @json_option()
 @pass_settings
 def revert_command(environment: Mapping[str, str], item: str, *, yes: bool) -> int:
-    """Take back the merged pull request ITEM, or all merged work of the plan or issue ITEM.
+    """Revert the merged pull request ITEM, or all merged work of the plan or issue ITEM.
 
     The command lists what goes and what stays, and asks once. ecos then opens a plan with one pull request in
     each repository, without a model. Review and merge that plan as any other. After its merge, the work's issues
@@ -77,7 +77,7 @@ def _show_outcome(preview: RevertPreview, progress: RevertProgress) -> int:
         )
     elif progress.stage == "not-opened":
         message = (
-            f"The plan could not be opened, so nothing is reverted. {format_command('doctor')} checks ecos's rights."
+            f"The plan could not be opened, so nothing is reverted. {format_command('doctor')} checks its permissions."
         )
     else:
         message = f"GitHub has not opened the plan yet. ecos goes on, and names it in the thread of {preview.item}."

@@ -191,7 +191,7 @@ def _find_dependency_cycle(item: IssueId, unmet: list[DependencyEntry], audience
 
 
 def _list_guessed_dependencies(item: IssueId, audience: Audience) -> Iterator[tuple[Link, Proof]]:
-    """Yield the guessed open dependencies of ``item``, from texts by its author or by people with triage rights."""
+    """Yield the guessed open dependencies of ``item``, from texts by its author or by people with triage access."""
     state = audience.state
     snapshot = state.items.get(item)
     for link, proof in find_guessed_links(audience.list_visible_links(item, confirmed=False), state).items():

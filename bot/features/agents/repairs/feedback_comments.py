@@ -41,7 +41,7 @@ class PostFeedback(Action):
             late_write_harm=LateWriteHarm.TWIN,
             perform=partial(post_reply, find=find_posted_comments, create=create_comment),
             settle=partial(settle_reply, find=find_posted_comments),
-            describe=lambda action, log: f"post a remark on {log.format_item(action.item)}",
+            describe=lambda action, log: f"post feedback on {log.format_item(action.item)}",
             render=_render_task,
             skip_if_unneeded=_skip_without_text,
         )
@@ -57,7 +57,7 @@ def _render_task(task: WriteTask, action: PostFeedback, audience: Audience) -> W
         commented = CommentedLine(place.commit, read_span(place.path, audience.words), line)
     # The name of another repository would have to be withdrawn if that became private.
     issue = action.issue if action.issue and action.issue.repo == action.item.repo else None
-    text = TEXTS[audience.language].remark(
+    text = TEXTS[audience.language].feedback(
         login=action.login,
         issue=issue and audience.render_item_link(issue),
         path=commented and commented.path,

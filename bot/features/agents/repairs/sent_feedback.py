@@ -48,7 +48,7 @@ class FeedbackSubmitted(FeatureInbound):
     """The open requests that the person makes again, since their repair may have been stopped or given up."""
 
     def describe(self, log: LogFormatter) -> str:
-        return f"{self.by.login} sent remarks on {log.format_item(self.item)}"
+        return f"{self.by.login} sent feedback on {log.format_item(self.item)}"
 
 
 def decide_feedback(inbound: Inbound, situation: Situation) -> Decision:

@@ -1,4 +1,4 @@
-"""Records which pull requests agents made, and the stances of reviewers with triage rights."""
+"""Records which pull requests agents made, and the stances of reviewers with triage access."""
 
 from collections.abc import Iterator
 

@@ -34,7 +34,7 @@ from bot.text.mentions import ItemMention
 
 
 class Revert(Command):
-    """The command ``/ecos revert``, which lists what it would take back, and with ``--yes`` does that."""
+    """The command ``/ecos revert``, which lists what it would revert, and with ``--yes`` does that."""
 
     target: ItemMention | None = None
     is_confirmed: bool = False

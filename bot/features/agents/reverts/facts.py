@@ -17,7 +17,7 @@ from bot.state.tables import FeatureTable
 
 
 class RevertRefusal(StrEnum):
-    """Why nothing is taken back."""
+    """Why nothing is reverted."""
 
     NO_NEW_COMMENT = "no-new-comment"
     STANDS_BACK = "stands-back"
@@ -40,7 +40,7 @@ class StayReason(StrEnum):
     """The revert's pull request in that repository goes into another branch."""
     UNKNOWN_COMMITS = "unknown-commits"
     SHARED_MERGE = "shared-merge"
-    """Its merge commit is also that of a pull request that is not taken back, as in a stack."""
+    """Its merge commit is also that of a pull request that is not reverted, as in a stack."""
     CLOSED_REPOSITORY = "closed-repository"
     """Its repository can get no issue, or no pull request."""
 
@@ -49,11 +49,11 @@ class StayingPull(Record):
     pull: IssueId
     reason: StayReason
     revert: IssueId | None = None
-    """The issue or the person's pull request that takes it back, or has done so."""
+    """The issue or the person's pull request that reverts it, or has done so."""
 
 
 class RepositoryRevert(Record):
-    """What a revert takes back in ``repo``."""
+    """What a revert reverts in ``repo``."""
 
     repo: RepoId
     task: RevertTask
@@ -86,7 +86,7 @@ class RevertList(FeatureDetail):
     open_work: tuple[IssueId, ...] = ()
     """The unfinished work of ``item``, which the revert leaves alone."""
     forbidden: tuple[RepoId, ...] = ()
-    """The repositories in which the person lacks write rights."""
+    """The repositories in which the person lacks write access."""
 
     def list_pulls(self) -> list[IssueId]:
         return [pull for part in self.parts for pull in part.list_pulls()]
@@ -96,7 +96,7 @@ class RevertList(FeatureDetail):
 
     @property
     def digest(self) -> str:
-        """Identifies what is taken back and dropped, so that a confirmation covers nothing else."""
+        """Identifies what is reverted and dropped, so that a confirmation covers nothing else."""
         return sha256(ascii([(part.repo, part.task) for part in self.parts]).encode()).hexdigest()[:16]
 
 
@@ -163,7 +163,7 @@ class RevertMergeSeen(FeatureInbound):
 
 @kind("revert-reversal-seen")
 class RevertReversalSeen(FeatureInbound):
-    """A person's pull request ``by`` has taken back the merge of the revert's issue ``item``."""
+    """A person's pull request ``by`` has reverted the merge of the revert's issue ``item``."""
 
     item: IssueId
     by: IssueId
@@ -191,12 +191,12 @@ class RevertMerged(Fact):
     def fold(self, branch: State, index: Index, now: Instant) -> None:
         if row := REVERT_ISSUES.of(branch).get(self.item):
             REVERT_ISSUES.put(branch, self.item, replace(row, is_merged=True), index)
-            for issue in row.task.issues:  # It may have taken back another revert.
+            for issue in row.task.issues:  # It may have reverted another revert.
                 if earlier := REVERT_ISSUES.of(branch).get(issue):
                     REVERT_ISSUES.put(branch, issue, replace(earlier, is_merged=False), index)
 
     def describe(self, log: LogFormatter) -> str:
-        return f"the work that {log.format_item(self.item)} takes back is out"
+        return f"the work that {log.format_item(self.item)} reverts is out"
 
 
 @kind("revert-reversed")
@@ -210,4 +210,4 @@ class RevertReversed(Fact):
             REVERT_ISSUES.put(branch, self.item, replace(row, is_merged=False), index)
 
     def describe(self, log: LogFormatter) -> str:
-        return f"the revert {log.format_item(self.item)} is taken back"
+        return f"the revert {log.format_item(self.item)} is reverted"

@@ -1,4 +1,4 @@
-"""Declares the feature that takes merged work back."""
+"""Declares the feature that reverts merged work."""
 
 from bot.features.agents.reverts import commands, facts, rules
 from bot.features.agents.reverts.watcher import RevertWatcher

@@ -1,4 +1,4 @@
-"""Finds what a revert would take back. It asks GitHub, since the state has no commits. Its coroutines raise Outage."""
+"""Finds what a revert would revert. It asks GitHub, since the state has no commits. Its coroutines raise Outage."""
 
 from collections.abc import Callable, Collection, Sequence
 
@@ -118,7 +118,7 @@ class _RevertLister:
         return merged
 
     async def _fetch_part(self, repo: RepoId, pulls: Sequence[MergeablePull]) -> RepositoryRevert | None:
-        """Return what is taken back of the merged ``pulls`` in ``repo``, and note why any other stays."""
+        """Return what is reverted of the merged ``pulls`` in ``repo``, and note why any other stays."""
         remote = find_remote_repository(repo, self._state, self._send)
         if remote is None or find_reason_to_leave_out(repo, self._state) or not await self._takes_issues(repo):
             self._staying += (StayingPull(IssueId(repo, pull.number), StayReason.CLOSED_REPOSITORY) for pull in pulls)

@@ -1,4 +1,4 @@
-"""Says what belongs to merged work, in which sequence it is taken back, and what is undone by that. Pure."""
+"""Says what belongs to merged work, in which sequence it is reverted, and what is undone by that. Pure."""
 
 from collections.abc import Collection, Iterable, Sequence
 
@@ -24,7 +24,7 @@ def has_work_to_revert(item: IssueId, work: WorkModel) -> bool:
 
 
 def map_earlier_reverts(pulls: Iterable[IssueId], state: State) -> dict[IssueId, StayingPull]:
-    """Map those of the merged ``pulls`` that a revert has taken back, or is taking back, to that fact."""
+    """Map those of the merged ``pulls`` that a revert has reverted, or is reverting, to that fact."""
     return {
         pull: StayingPull(pull, StayReason.REVERTED if found.is_merged else StayReason.BEING_REVERTED, found.revert)
         for pull in pulls
@@ -33,7 +33,7 @@ def map_earlier_reverts(pulls: Iterable[IssueId], state: State) -> dict[IssueId,
 
 
 def list_plans_to_revert_again(listed: RevertList, work: WorkModel) -> list[IssueId]:
-    """List the reverts that a person must take back to restore the work of ``listed``, if nothing else is left."""
+    """List the reverts that a person must revert to restore the work of ``listed``, if nothing else is left."""
     reverts = _list_reverts_of_refused_work(listed, work)
     plans = {find_revert_plan(row.revert, work) for row in reverts if row.is_merged and not row.restoring}
     return sorted(plan for plan in plans if has_work_to_revert(plan, work))

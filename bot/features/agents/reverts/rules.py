@@ -137,13 +137,13 @@ def _restore_issues(undone: Collection[IssueId], by: IssueId, situation: Situati
 
 
 def _list_pulls_of_revert(issue: IssueId, state: State) -> list[IssueId]:
-    """List the pull requests that ``issue`` takes back."""
+    """List the pull requests that ``issue`` reverts."""
     task = find_revert_task(issue, state)
     return [IssueId(issue.repo, number) for number in task.list_pull_numbers()] if task else []
 
 
 def _list_restored_pulls(news: RevertMergeSeen, state: State) -> list[IssueId]:
-    """List the pull requests whose work is back, since the merge has taken back their revert."""
+    """List the pull requests whose work is back, since the merge has reverted their revert."""
     task = find_revert_task(news.item, state)
     return [pull for issue in (task.issues if task else ()) for pull in _list_pulls_of_revert(issue, state)]
 

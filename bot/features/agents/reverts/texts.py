@@ -46,7 +46,7 @@ class RevertAnswered(Message):
 
 @kind("revert-opened")
 class RevertOpened(Message):
-    """Tells the thread of the reverted item which plan takes it back, or that none could be opened."""
+    """Tells the thread of the reverted item which plan reverts it, or that none could be opened."""
 
     master: IssueId | None
 
@@ -61,7 +61,7 @@ class WorkReverted(Message):
 
     revert: IssueId
     is_back: bool = False
-    """Whether ``revert`` has instead brought the work back, by taking back the revert of it."""
+    """Whether ``revert`` has instead brought the work back, by reverting the revert of it."""
     item: IssueId | None = None
     """The issue or plan that now counts as dropped."""
 

@@ -1,4 +1,4 @@
-"""Logs when the plan of a revert has advanced, and when one of its issues is done or taken back."""
+"""Logs when the plan of a revert has advanced, and when one of its issues is done or reverted."""
 
 from collections.abc import Iterator
 
@@ -38,7 +38,7 @@ def _may_have_news(state: State) -> bool:
 
 
 def _find_reversal(issue: IssueId, state: State) -> IssueId | None:
-    """Return the pull request by which a person has taken back the merge of the revert's ``issue``."""
+    """Return the pull request by which a person has reverted the merge of the revert's ``issue``."""
     reversals = [revert for pull in find_closing_items(issue, state) for revert in list_reverts_in_effect(pull, state)]
     return max(reversals) if reversals and not is_revert_done(issue, state) else None
 

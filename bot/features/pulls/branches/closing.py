@@ -58,7 +58,7 @@ MAX_ISSUES_CLOSED_PER_PULL = 50
 class ClosableSeen(FeatureDetail):
     """The issues that a pull request's description closed at the time of its merge.
 
-    It has only issues of repositories in which the person who merged has triage rights.
+    It has only issues of repositories in which the person who merged has triage access.
     """
 
     issues: tuple[IssueId, ...]
@@ -211,7 +211,7 @@ def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
 async def _fetch_closable_issues(request: GatherRequest, fetcher: GatherSources) -> GatheredDetails:
     """For the webhook of a merge that is done, find the issues that ecos is to close by the description.
 
-    GitHub is asked whether the person who merged has triage rights in the repository of each issue.
+    GitHub is asked whether the person who merged has triage access in the repository of each issue.
     """
     merge = request.inbound
     state = request.state

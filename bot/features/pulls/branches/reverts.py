@@ -27,7 +27,7 @@ class RevertStated(Fact):
 
     def describe(self, log: LogFormatter) -> str:
         names = ", ".join(log.format_item(IssueId(self.pull.repo, number)) for number in self.stated.numbers)
-        remark = ", whatever an edit without triage rights says" if self.stated.is_disputed else ""
+        remark = ", whatever an edit without triage access says" if self.stated.is_disputed else ""
         return f"{log.format_item(self.pull)} reverts {names or 'nothing'}{remark}"
 
 

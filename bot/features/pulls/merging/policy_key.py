@@ -67,10 +67,10 @@ def _edit_policy(file: Path, edit: Callable[[str], str], addition: str) -> None:
             read_policy(file)
         except Misconfigured:
             file.write_bytes(original_bytes)
-            raise Misconfigured(f"the policy cannot take another line: {manual_hint}") from None
+            raise Misconfigured(f"ecosystem.yml cannot take another line: {manual_hint}") from None
     except NotTextError as error:
         raise Misconfigured(f"{file} cannot be read: {error}") from None
     except yaml.YAMLError:
-        raise Misconfigured(f"the policy cannot take another line: {manual_hint}") from None
+        raise Misconfigured(f"ecosystem.yml cannot take another line: {manual_hint}") from None
     except OSError as error:
-        raise Misconfigured(f"the policy cannot be changed ({error.strerror}): {manual_hint}") from None
+        raise Misconfigured(f"ecosystem.yml cannot be changed ({error.strerror}): {manual_hint}") from None

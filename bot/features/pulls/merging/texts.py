@@ -55,7 +55,7 @@ class _RepairValues(Record):
     """What a macro can say of who fixes a pull request."""
 
     is_promised: bool
-    """Whether a runner takes it back unasked."""
+    """Whether a runner repairs it unasked."""
     is_by_script: bool
     other_way: Markdown
     """What a person can do other than fix it by hand. It is empty, or a sentence after a blank."""
@@ -177,7 +177,7 @@ def _describe_stop_after_fix(pull: IssueId, audience: Audience, language: Langua
     merge = find_merge_request(pull, state)
     others = [other.pull for other in merge[0].pulls if audience.can_see_item(other.pull)] if merge else []
     current = filter(None, (find_merge_request(other, state) for other in others))
-    return TEXTS[language].stop_mended(
+    return TEXTS[language].stop_fixed(
         has_new_commits=any(other.stage is MergeStage.NEW_COMMIT for _, other in current),
         how=_say_how_to_ask(find_requested_item(pull, audience), audience, language),
     )
@@ -302,7 +302,7 @@ def _explain_merge_on_github(
 
 
 def _find_pull_to_fix(note: MergeNote, pull: IssueId) -> IssueId:
-    """Return the pull request that has failed. A library is held back if its user fails with the new pins."""
+    """Return the pull request that has failed. A library is held back if its dependent fails with the new pins."""
     return note.items[0] if note.cause is MergeCause.PINS_FAILED and note.items else pull
 
 

@@ -54,7 +54,7 @@ class TakeOverAsked(FeatureInbound):
     """The item where the other installation was seen."""
 
     def describe(self, log: LogFormatter) -> str:
-        return "the operator asked this installation to take over"
+        return "whoever runs ecos asked this installation to take over"
 
 
 @kind("stood-back")

@@ -8,7 +8,7 @@ from bot.api.arguments import Arguments, Item
 
 
 class ListRevert(Arguments, frozen=True):
-    """Say what a revert of the plan, issue or pull request ``item`` takes back."""
+    """Say what a revert of the plan, issue or pull request ``item`` reverts."""
 
     item: Item
 
@@ -20,7 +20,7 @@ class RevertPreview(Struct, frozen=True, kw_only=True):
     version: str
     """Identifies this list."""
     pull_requests: tuple[str, ...]
-    """The merged pull requests that are taken back, those of users first."""
+    """The merged pull requests that are reverted, those of dependents first."""
     issues: tuple[str, ...]
     """The issues that count as dropped after the merge."""
     steps: tuple[str, ...]

@@ -47,7 +47,7 @@ class PlanEffects(Record):
     filing_in: tuple[RepoId, ...] = ()
     """The repositories of a split whose issues are still being filed."""
     forbidden: tuple[RepoId, ...] = ()
-    """The repositories in which the person lacks write rights. If there are any, nothing is dropped."""
+    """The repositories in which the person lacks write access. If there are any, nothing is dropped."""
 
 
 @kind("drop-effects")

@@ -68,7 +68,7 @@ def _describe_plan_effects(
     plan = _name_items([effects.item], audience)
     if whole.forbidden:
         repos = filter(audience.can_name_repo, whole.forbidden)
-        yield say.lacks_rights(plan=plan, names=Markdown(", ").join(map(audience.render_repo_name, repos)))
+        yield say.lacks_access(plan=plan, names=Markdown(", ").join(map(audience.render_repo_name, repos)))
         return
     repository = audience.state.repositories.get(effects.item.repo)
     is_archived = repository is not None and repository.snapshot.archived
@@ -83,7 +83,7 @@ def _describe_plan_effects(
         yield say.waiting_for_it(issue=plan, names=names, unlinks=())
     for first_round, order in list_visible_recurring_changes(audience):
         if effects.item in (first_round, order.last_round) and not order.has_ended:
-            yield say.order_goes_on(period=order.period.value, command=format_end_command(first_round, audience))
+            yield say.still_recurs(period=order.period.value, command=format_end_command(first_round, audience))
 
 
 def _name_items(items: Iterable[IssueId | None], audience: Audience) -> Markdown:

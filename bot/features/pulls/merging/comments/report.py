@@ -81,7 +81,7 @@ async def fetch_comment_report(
 async def _keep_standing_words(
     comments: Sequence[ThreadComment], thread: Thread, state: State, reads: SharedReads
 ) -> list[ThreadComment]:
-    """Return what people with triage rights have said, and not withdrawn. Raises Outage."""
+    """Return what people with triage access have said, and not withdrawn. Raises Outage."""
     remote = find_remote_repository(thread.item.repo, state, reads)
     author = state.items[thread.item].author if _is_pull_without_runner(thread) else None
     writers = dict.fromkeys(comment.by for comment in comments if comment.has_words or author)

@@ -1,4 +1,4 @@
-"""Finds the pull requests that build on merged work which an open revert takes back. Pure."""
+"""Finds the pull requests that build on merged work which an open revert reverts. Pure."""
 
 from collections.abc import Collection, Iterable, Iterator
 
@@ -16,7 +16,7 @@ from bot.work.status import WorkModel
 
 
 class RevertFinding(Finding):
-    """The finding that a pull request builds on the merged ``bases``, which ``reverts`` take back."""
+    """The finding that a pull request builds on the merged ``bases``, which ``reverts`` revert."""
 
     bases: tuple[IssueId, ...] = ()
     reverts: tuple[IssueId, ...] = ()

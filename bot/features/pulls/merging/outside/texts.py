@@ -1,4 +1,4 @@
-"""Words the users outside a merge for every view. A hidden one is neither named nor counted. Pure."""
+"""Words the dependents outside a merge for every view. A hidden one is neither named nor counted. Pure."""
 
 from collections.abc import Iterable, Iterator, Sequence
 
@@ -29,7 +29,7 @@ class MissingIssues(Record):
 def describe_outside_dependents(
     requested: RequestedPull, unread: Sequence[RepoId], audience: Audience, language: Language
 ) -> Markdown:
-    """Say what the merge of ``requested`` may do to its outside users, in the words after its name.
+    """Say what the merge of ``requested`` may do to its outside dependents, in the words after its name.
 
     The manifests of the ``unread`` repositories might name further ones.
     """
@@ -83,10 +83,10 @@ def find_missing_issues(
 
 
 def map_unread_repos(pulls: Sequence[IssueId], audience: Audience) -> dict[IssueId, list[RepoId]]:
-    """Map each of ``pulls`` that may have unknown users to the repositories whose manifests would tell."""
+    """Map each of ``pulls`` that may have unknown dependents to the repositories whose manifests would tell."""
     state = audience.state
     summaries = MANIFEST_SUMMARIES.of(state)
-    if not summaries:  # This installation reads no manifests, so no list promises to name users.
+    if not summaries:  # This installation reads no manifests, so no list promises to name dependents.
         return {}
     unread = [*filter(audience.can_name_repo, list_unread_repositories(state))]
     inside = {pull.repo for pull in pulls}
@@ -103,7 +103,7 @@ def _list_visible_dependents(requested: RequestedPull, audience: Audience) -> li
 
 
 def _list_pinning_dependents(requested: RequestedPull, audience: Audience) -> list[OutsideDependent]:
-    """List the users that keep the old version, and have no open work in the plan of ``requested``."""
+    """List the dependents that keep the old version, and have no open work in the plan of ``requested``."""
     pinning = [dependent for dependent in _list_visible_dependents(requested, audience) if not dependent.follows_branch]
     plan = _find_plan(requested.pull, audience) if pinning else None
     at_work = _list_repos_at_work(plan, audience) if plan else set()
@@ -116,7 +116,7 @@ def _describe_dependents(requested: RequestedPull, audience: Audience, language:
     followers = [dependent for dependent in visible if dependent.follows_branch]
     unproven = [dependent for dependent in followers if not dependent.failed_at]
     tested = [dependent for dependent in unproven if dependent.tester and not requested.despite_checks]
-    return TEXTS[language].outside_users(
+    return TEXTS[language].outside_dependents(
         findings=Markdown(" ").join(_describe_problems(followers, audience, language)),
         tested=_list_names(tested, audience),
         unchecked=_list_names((dependent for dependent in unproven if dependent not in tested), audience),

@@ -112,14 +112,14 @@ def describe_old_pins(pull: IssueId, reader: PinReader) -> Markdown:
     for library in filter(audience.can_name_repo, dict.fromkeys(pin.repo for pin in result.kept_pins)):
         packages = (f"{pin.package} {_shorten(pin.current)}" for pin in result.kept_pins if pin.repo == library)
         sentence = reader.say.pin_kept(
-            program=audience.render_repo_name(pull.repo),
+            dependent=audience.render_repo_name(pull.repo),
             library=audience.render_repo_name(library),
             packages=reader.quote_names(packages) if has_names else "",
         )
         sentences.append(sentence)
     if result.stale_files:
         files = reader.quote_names(result.stale_files) if has_names else ""
-        sentences.append(reader.say.stale_files_left(program=audience.render_repo_name(pull.repo), files=files))
+        sentences.append(reader.say.stale_files_left(dependent=audience.render_repo_name(pull.repo), files=files))
     return Markdown(" ").join(sentences)
 
 

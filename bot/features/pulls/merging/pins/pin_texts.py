@@ -58,7 +58,7 @@ def _announce_fates(requested: RequestedPull, reader: PinReader) -> Iterator[Mar
         for fate in dict.fromkeys(tried.fate for tried in own_fates):
             packages = sorted({tried.package for tried in own_fates if tried.fate is fate})
             yield reader.say.pin_announced(
-                program=audience.render_repo_name(requested.pull.repo),
+                dependent=audience.render_repo_name(requested.pull.repo),
                 library=audience.render_repo_name(library),
                 packages=reader.quote_names(packages) if has_names else "",
                 fate=fate.value,

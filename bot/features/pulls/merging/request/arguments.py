@@ -207,7 +207,7 @@ class MergeList(Record):
     is_merged: bool = False
     """Whether all the work is merged already."""
     is_reverted: bool = False
-    """Whether all that was merged is taken back again."""
+    """Whether all that was merged is reverted again."""
     reverts: tuple[str, ...] = ()
     """The sentences about open reverts of the merged work, and about a part of it that is reverted."""
     listed_at: int = 0

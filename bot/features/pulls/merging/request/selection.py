@@ -69,7 +69,7 @@ def sort_for_merging(pulls: Collection[IssueId], audience: Audience) -> list[Iss
 
 
 def is_by_outsider(pull: IssueId, state: State) -> bool:
-    """Return whether the author of ``pull`` is a bot, or lacked write rights when they last stated a link in it."""
+    """Return whether the author of ``pull`` is a bot, or lacked write access when they last stated a link in it."""
     author = state.items[pull].author
     proofs = (
         proof

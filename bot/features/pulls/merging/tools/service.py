@@ -63,7 +63,7 @@ from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown
 
 STANDS_BACK_MESSAGE = "This installation stands back for another one. Merge there, or run `ecos takeover`."
-NO_RIGHT_MESSAGE = "To merge, you need write rights in the repository of each pull request."
+NO_RIGHT_MESSAGE = "To merge, you need write access in the repository of each pull request."
 NOTHING_TO_MERGE_MESSAGE = "No open pull request here can be merged."
 JudgedListing = tuple[MergeListing, MergePrediction]
 
