@@ -74,7 +74,7 @@ SAID = """
 tom · comment WAZAA#29
   reaction-created on WAZAA#29: eyes
   comment-created on WAZAA#29
-    `salute` needs write rights in this repository. Ask somebody who has them to write it.
+    `salute` needs write access in this repository. Ask somebody who has it to write it.
   reaction-created on WAZAA#29: confused
 anna · comment WAZAA#29
   reaction-created on WAZAA#29: eyes
@@ -82,7 +82,7 @@ anna · comment WAZAA#29
     Salutes to [WAZAA\\#29] so far: 1.
 
     `/ecos salute [<item>]` Greet this item, or another.
-    It needs write rights in this repository.
+    It needs write access in this repository.
 
     ```text
     /ecos salute

@@ -204,7 +204,7 @@ SERVER_ONLY_KEYS: Keys = {
         **_FLAG,
     },
     "adopted": {
-        "description": "Only in the server's file: owners for whom ecos writes from the start, without /ecos adopt.",
+        "description": "Only in the server's file: owners for whom ecos writes from the start, without `/ecos adopt`.",
         **_NAMES,
         "examples": [["acme"]],
     },

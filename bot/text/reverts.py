@@ -67,9 +67,10 @@ _RESTORING_TITLE_BY_GIT = compile_lazily(rf'(?i){_TITLE_TAG}reapply ".*" \(#([1-
 """Matches the subject that ``git revert`` gives to the revert of a squashed revert, whose number comes last."""
 _BRANCH_BY_BUTTON = compile_lazily(r"revert-([1-9][0-9]{0,8})-")
 _QUOTING_TITLE = compile_lazily(
-    r'(?:(?P<revert>Revert|Annuler|Retirer)|Reapply|Rétablir)\s["«]\s?(?P<quoted>.+?)(?:\s?["»](?: \(#[0-9]+\))?|(?<=…))'
+    r"(?:(?P<revert>Revert|Annuler|Retirer)|Reapply|Rétablir)"
+    r'\s["«]\s?(?P<quoted>.+?)(?:\s?["»](?: \(#[0-9]+\))?|(?<=…))'
 )
-"""Matches git's titles, and their French forms (0.6 wrote "Retirer"). A cut title has no closing quote."""
+"""Matches git's titles, also in French ("Retirer" up to 0.6). A cut title has no closing quote."""
 
 
 def unwrap_revert_title(title: str) -> tuple[str, bool]:

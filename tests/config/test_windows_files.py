@@ -155,7 +155,7 @@ def test_other_script_in_utf16_is_not_mistaken_for_mixed_encodings(encoding, tex
 
 @pytest.mark.parametrize(("first", "second"), [("utf-16-be", "utf-16-le"), ("utf-16-le", "utf-16-be")])
 def test_mix_of_both_byte_orders_of_utf16_is_rejected_with_the_line_number(first, second):
-    with pytest.raises(NotTextError, match="from line 2 on, the two byte orders of UTF-16 are mixed"):
+    with pytest.raises(NotTextError, match="from line 2 on, UTF-16LE and UTF-16BE are mixed"):
         decode_text("\ufeffA=1\r\n".encode(first) + "B=2\r\n".encode(second))
 
 

@@ -48,7 +48,7 @@ async def test_cli_can_request_list_approve_and_reject_docs_drafts(tmp_path: Pat
         assert f"`ecos approve {told[1]}`" in drafted
         assert re.search(r"\(plan and progress\).*http://.*/WAZAA/issues/29#issuecomment-\d", told.string)
         code, out, _ = await ecos(life.environment, "approve", "0000000f")
-        assert (code, "no such open proposal" in out) == (1, True)
+        assert (code, "no such open draft" in out) == (1, True)
 
         assert "Approved" in await run_cli_and_settle(life, replica, "approve", told[1])
         section = find_section(body(life), "link-theory")

@@ -31,7 +31,7 @@ def answered(*words: str) -> str:
         ("link FLUENCE#1 --to x", "Unknown option: `--to`."),
         ("docs --link-theory --auto-update --stop", "Unexpected argument: `--stop`."),
         ("link zz from WAZAA#1", "No known issue or pull request is named `zz`."),
-        ("approve nonsense", "No proposal is named `nonsense`"),
+        ("approve nonsense", "No draft is named `nonsense`"),
         ("help zz" + "z" * 200, "z`."),
     ],
 )

@@ -210,6 +210,6 @@ async def test_repair_whose_author_loses_write_rights_ends_without_a_push_and_sa
         assert await wait_for(run, 20) == ["stopped"]
 
         ended, idle = desk.machine.events[-2:]
-        assert "has no write rights, so ecos never runs its code. Change it by hand. The work is kept" in ended.detail
-        assert "has no write rights" in idle.detail
+        assert "has no write access, so ecos never runs its code. Change it by hand. The work is kept" in ended.detail
+        assert "has no write access" in idle.detail
         assert desk.head.sha == own_commit

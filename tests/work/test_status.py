@@ -98,7 +98,7 @@ def test_parts_inherit_parents_blockers_except_sibling_parts() -> None:
     assert harness.list_labels(second) == ["blocked"]
     assert f"Waits for {FLUENCE}" in repr([*harness.world.store.checks.values()])
     harness.comment_and_settle("tom", second, f"/ecos unlink {CHORE}")
-    assert "takes write rights" in harness.list_reply_texts(second)[-1]
+    assert "takes write access" in harness.list_reply_texts(second)[-1]
 
     harness.act_and_settle(acts.CloseIssue, "anna", CHORE, False)
     assert standing(harness, first) == f"on hold; part of {CHORE}, which was dropped"

@@ -31,7 +31,7 @@ def test_offline_dry_run_lists_skipped_github_requests_and_writes_nothing(
 
     assert told.code == 0, told.err
     assert "not asked: GET /repos/gerivdb/WAZAA/collaborators/anna/permission" in told.out
-    assert "    | `link` needs triage rights" in told.out
+    assert "    | `link` needs triage access" in told.out
     assert "react with confused" in told.out
     assert "Nothing was written" in told.out
     assert "GitHub said" not in told.out

@@ -58,7 +58,7 @@ def test_visitor_takes_the_plan_from_its_approval_to_its_merge(client, terminal,
         visitor.press("Merge")
         visitor.press("Merge")
         visitor.wait_for_text("Merged 3 of 3 pull requests")
-        assert "updated its required versions" in visitor.text
+        assert "updated its pins" in visitor.text
         visitor.press("Runs")
         visitor.find("(//*[contains(@class, 'is-done')])[3]")
         runs = visitor.find("//@href[starts-with(., $name)]", f"{visitor.address}/")

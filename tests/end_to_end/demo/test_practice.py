@@ -69,7 +69,7 @@ def test_practice_mends_a_remark_moves_the_pin_and_leaves_nothing(client, termin
         assert checkout.returncode == 0, checkout.stderr
         assert "WIDTH = 40" in next(terminal.folder.rglob("page.py")).read_text()
         merge_plan(visitor)
-        assert "updated its required versions" in visitor.text
+        assert "updated its pins" in visitor.text
 
         practice.send_signal(signal.SIGINT)
         assert practice.wait() == 0
@@ -139,7 +139,7 @@ def test_pin_by_github_address_moves_and_merged_code_passes(kit_class, client, t
             visitor.press("Review the plan")
             merge_plan(visitor)
 
-            assert "updated its required versions" in visitor.text
+            assert "updated its pins" in visitor.text
 
 
 @pytest.mark.long

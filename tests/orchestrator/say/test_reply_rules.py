@@ -63,7 +63,7 @@ def test_draft_over_reply_limit_is_announced_and_posted_when_limit_resets() -> N
     harness = busy()
     harness.comment("anna", "WAZAA#29", DOCS)
     harness.wait(60_000)
-    assert "and proposals come later" in harness.list_reply_texts("WAZAA#29")[-1]
+    assert "and drafts come later" in harness.list_reply_texts("WAZAA#29")[-1]
     assert len(harness.list_reply_texts("WAZAA#29")) == MAX_REPLIES_PER_HOUR + 1
     harness.wait(HOUR)
 
@@ -158,4 +158,4 @@ def test_status_command_lists_unconfirmed_links() -> None:
     harness.comment("anna", "WAZAA#31", "/ecos status")
     harness.run_until_idle()
 
-    assert "Linked only by people without triage rights: [FLUENCE" in harness.list_reply_texts("WAZAA#31")[-1]
+    assert "Linked only by people without triage access: [FLUENCE" in harness.list_reply_texts("WAZAA#31")[-1]

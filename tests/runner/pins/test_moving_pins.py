@@ -57,7 +57,7 @@ async def test_merge_waits_for_the_pin_even_despite_checks_and_then_covers_its_c
     await plan.skip_minutes(2)
     assert not plan.is_merged(APP_PULL)
     note = (await plan.find_request_row()).note
-    assert "the update of its required versions, but no runner is connected" in note
+    assert "the update of its pins, but no runner is connected" in note
     assert "`ecos merge` on the runner's machine" in note
     assert (await plan.find_request_row()).steps[1].words == "under way"
 
@@ -66,7 +66,7 @@ async def test_merge_waits_for_the_pin_even_despite_checks_and_then_covers_its_c
     await plan.skip_time_until(lambda: plan.is_merged(APP_PULL))
     assert plan.run_git("web", "rev-parse", "main:lib") == plan.run_git("api", "rev-parse", "main")
     note = (await plan.find_request_row()).note
-    assert f"{plan.get_branch().head[:7]}` that updated its required versions" in note
+    assert f"{plan.get_branch().head[:7]}` that updated its pins" in note
     assert (await plan.find_request_row()).steps[1].words == "updated"
 
 

@@ -119,12 +119,12 @@ async def test_stack_with_one_merge_commit_goes_only_as_a_whole(tmp_path):
         await repository.merge(upper)
 
         for number in (lower, upper):
-            with pytest.raises(UserMistake, match="Cannot be taken back alone"):
+            with pytest.raises(UserMistake, match="Cannot be reverted alone"):
                 await repository.request_revert(f"shop/api#{number}")
 
         plan = repository.lab.open("api", "A plan", f"## Sub-issues\n\n- #{lower}\n- #{upper}")
         await repository.lab.stage.rest()
         preview = await repository.reverter.parts.bot.call(LIST_REVERT, ListRevert(plan))
         assert sorted(preview.pull_requests) == [f"shop/api#{lower}", f"shop/api#{upper}"]
-        assert "Cannot be taken back" not in " ".join(preview.sentences)
+        assert "Cannot be reverted" not in " ".join(preview.sentences)
         assert await repository.revert(plan) == ("main", ["D", "a.txt", "D", "b.txt"])

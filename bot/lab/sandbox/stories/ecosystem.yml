@@ -879,14 +879,14 @@ expect:
   - {kind: no-native, from: "Bridge#1", to: "KIVA#31", relation: blocked-by, because: its owner was never asked}
 
   # ---------------------------------------------------------------- taken over: import, observe, adopt
-  - {kind: reply, to: too-early, contains: needs maintain rights}
+  - {kind: reply, to: too-early, contains: needs maintain}
   - {kind: reaction, to: too-early, content: confused}
   - {kind: reply, to: adopt, contains: From now on I keep roll-ups}
 
   # ---------------------------------------------------------------- sections
-  - {kind: reply, to: uninvited, contains: needs triage rights, needs: app}
+  - {kind: reply, to: uninvited, contains: needs triage, needs: app}
   - {kind: reaction, to: uninvited, content: confused, needs: app}
-  - {kind: reply, to: not-his-to-keep, contains: needs maintain rights}
+  - {kind: reply, to: not-his-to-keep, contains: needs maintain}
   - {kind: reply, to: asked, contains: it will be posted in}
   - {kind: comment, on: plan, contains: Drafted by ecos, count: 1, because: a refresh is not proposed again}
   - {kind: section, on: plan, contains: Drafted by ecos, because: it says which engine wrote it}
@@ -897,7 +897,7 @@ expect:
   - {kind: no-section, on: plan, contains: Behind the scenes}
   - {kind: no-section, on: plan, contains: What the house thinks}
   - {kind: no-section, on: plan, contains: A wish, because: nobody with the right said that it is part of it}
-  - {kind: reply, to: not-his-to-judge, contains: needs write rights}
+  - {kind: reply, to: not-his-to-judge, contains: needs write}
   - {kind: reply, to: drafts, contains: awaits 👍, needs: app}
   - {kind: reply, to: rejected, contains: was discarded}
   - {kind: comment, on: "ECOYSTEM#236", contains: "A rehearsal of all agents", count: 2, because: "the proposal names it, and the roll-up"}
@@ -931,7 +931,7 @@ expect:
   - {kind: check, on: hen, name: ecos / dependencies, is: failure, contains: "Cycle"}
   - {kind: check, on: egg, name: ecos / dependencies, is: failure, contains: "Cycle"}
   - {kind: no-mergeable, on: hen}
-  - {kind: reply, to: no-waiver, contains: needs write rights}
+  - {kind: reply, to: no-waiver, contains: needs write}
   - {kind: check, on: hurried, name: ecos / dependencies, is: success, contains: "the old format is still read", because: somebody with the right to merge waived it, needs: app}
   - {kind: check, on: faster, is: success, contains: All that it depends on is done, because: a commit status says that much too}
   - {kind: check, on: greeting, is: neutral, contains: "Waits for Sessions#400"}

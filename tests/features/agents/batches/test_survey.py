@@ -78,7 +78,7 @@ def test_look_that_finds_nothing_proposes_nothing(command, reply):
 def test_script_is_tried_only_where_the_person_could_approve_it():
     harness = LookHarness({f"shop-{number}": sight_change("+a") for number in range(5)})
     harness.act(acts.SetRole("gerivdb", RepoName("gerivdb", "shop-1"), "tom", Permission.WRITE))
-    assert "needs write rights" in harness.tell(LOOK, by="tom")
+    assert "needs write" in harness.tell(LOOK, by="tom")
     assert harness.looked_at == []
 
     harness.act(acts.SetRole("gerivdb", RepoName("gerivdb", "WAZAA"), "tom", Permission.WRITE))

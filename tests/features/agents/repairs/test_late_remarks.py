@@ -95,7 +95,7 @@ def test_person_is_told_what_happens_to_a_remark_during_an_attempt(is_repair):
 
     make_remark(harness, "command", job)
 
-    assert "a new attempt, but only one of the two counts" in harness.list_reply_texts(harness.issue)[-1]
+    assert "count as one" in harness.list_reply_texts(harness.issue)[-1]
 
 
 def end_for_remark(harness, job):

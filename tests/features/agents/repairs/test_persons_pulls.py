@@ -33,7 +33,7 @@ pytestmark = pytest.mark.slow
     ("opening", "role", "words"),
     [
         ({"fork": True}, Permission.WRITE, "it comes from a fork"),
-        ({}, Permission.TRIAGE, "its author is a bot or has no write rights"),
+        ({}, Permission.TRIAGE, "its author is a bot or has no write access"),
     ],
 )
 def test_code_of_a_fork_or_an_outsider_is_refused_with_the_reason(opening, role, words):
@@ -85,7 +85,7 @@ def test_author_who_loses_their_rights_after_the_request_gets_no_push_and_no_fur
     assert answer.stop is AgentAttemptEnding.STOPPED
     desk.end(job, answer.stop)
     desk.wait(11 * 60_000)
-    assert "has no write rights" in desk.next().message
+    assert "has no write access" in desk.next().message
 
 
 @pytest.mark.guard

@@ -69,12 +69,12 @@ def test_every_view_follows_the_revert_of_a_part_and_its_restoring():
     anna = Visitor(harness, "anna")
 
     revert, (issue,) = harness.request_revert(THIRD)
-    assert list_views_without(f"Being reverted: the merge of {revert} will take back {THIRD}.", harness) == []
+    assert list_views_without(f"Being reverted: the merge of {revert} will revert {THIRD}.", harness) == []
     assert f'href="{format_path("review", revert)}"' in anna.html(format_path("masters", harness.plan))
     assert read_label(harness) == "Being reverted"
 
     harness.merge_revert(issue)
-    assert list_views_without(f"Partly reverted: {revert} took back {THIRD}.", harness) == []
+    assert list_views_without(f"Partly reverted: {revert} reverted {THIRD}.", harness) == []
     assert "This was merged, and is partly reverted." in anna.html(format_path("review", harness.plan))
     assert read_label(harness) == "Partly reverted"
 
@@ -93,7 +93,7 @@ def test_roll_up_names_a_revert_until_that_is_given_up(is_by_person):
         revert = closed = harness.open_pull("FLUENCE", "Undo", "Reverts #900")
     else:
         revert, (closed,) = harness.request_revert(SECOND)
-    assert f"the merge of {revert} will take back {SECOND}" in read_roll_up(harness)
+    assert f"the merge of {revert} will revert {SECOND}" in read_roll_up(harness)
 
     harness.act_and_settle(acts.CloseIssue, "anna", closed, False)
     harness.settle()

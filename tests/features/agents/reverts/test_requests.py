@@ -71,7 +71,7 @@ def test_comment_needs_write_rights_in_each_repository():
     for name in REPOSITORIES[1:]:
         harness.act(acts.SetRole("anna", name_repo(name), "tom", Permission.WRITE))
 
-    assert "would change DevTools, where you lack write rights" in harness.tell("/ecos revert --yes", by="tom")
+    assert "would change DevTools, where you lack write access" in harness.tell("/ecos revert --yes", by="tom")
     assert harness.list_revert_titles() == []
 
 
@@ -245,7 +245,7 @@ def test_list_says_that_work_in_an_archived_repository_cannot_be_taken_back():
     preview = harness.ask(ListRevert(harness.plan))
 
     assert f"gerivdb/{FIRST}" not in preview.pull_requests
-    assert any(sentence.startswith("Cannot be taken back") and FIRST in sentence for sentence in preview.sentences)
+    assert any(sentence.startswith("Cannot be reverted") and FIRST in sentence for sentence in preview.sentences)
 
 
 def count_effects(step):

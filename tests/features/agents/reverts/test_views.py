@@ -63,7 +63,7 @@ def test_confirmation_repeats_only_what_stays_and_the_plan_offers_no_undo_of_a_s
 
     reply = harness.tell("/ecos revert --yes", SECOND)
 
-    assert f"ecos opens a plan that takes back [{SECOND}]" in reply
+    assert f"ecos opens a plan that reverts [{SECOND}]" in reply
     assert "These depend on the work, and are not reverted" in reply
     assert "Published packages, deployments and changed data stay" in reply
     for words in ("1. In FLUENCE", "without a model", "count as dropped"):
@@ -102,4 +102,4 @@ def test_list_speaks_of_required_versions_only_for_work_that_has_moved_one():
 
     for state, has_moved_pin in ((harness.state, False), (replace(harness.state, tables=tables), True)):
         effects = " ".join(describe_effects(listed, replace(view(harness), state=state), Language.ENGLISH))
-        assert ("Required versions" in effects) == has_moved_pin
+        assert ("Pins" in effects) == has_moved_pin

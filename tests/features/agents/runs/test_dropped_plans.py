@@ -78,7 +78,7 @@ def test_comment_needs_one_confirmation_and_write_rights_in_each_repository():
     for repo in (RepoName("gerivdb", "Vault"), name_shop(0)):
         harness.act(acts.SetRole("anna", repo, "tom", Permission.WRITE))
     harness.comment_and_settle("tom", harness.plan, "/ecos drop --yes")
-    assert "has open work in shop-1, where you lack write rights" in harness.read_last_reply()
+    assert "has open work in shop-1, where you lack write access" in harness.read_last_reply()
     tom = Visitor(harness, "tom")
     assert "/actions/drop" not in tom.html(f"/drop/gerivdb/{harness.plan.replace('#', '/')}")
 

@@ -135,7 +135,7 @@ def test_undo_split_closes_untouched_issues_and_their_lines_can_be_split_again()
     world.edit_body("anna", "WAZAA#33", f"{world.get_body('WAZAA#33')}\nMore.")
     world.comment("anna", "WAZAA#34", "/ecos claim")
     world.comment("renobot", "WAZAA#35", "Welcome!")
-    assert "needs write rights" in world.tell("/ecos undo split", by="tom")
+    assert "needs write access" in world.tell("/ecos undo split", by="tom")
 
     report = world.tell("/ecos undo")
 

@@ -32,7 +32,7 @@ def test_gate_warns_until_the_head_has_passed_with_its_moved_pin():
         *_, check = (check for check in gates if check.head_sha == branch.head)
         return check.conclusion, check.output.title.partition(":")[0]
 
-    assert read_check() == ("neutral", "Its required version may be too old")
+    assert read_check() == ("neutral", "Its pin may be too old")
 
     old_head = branch.head
     app = parse_issue_name(night.pulls[WEB])

@@ -11,7 +11,7 @@ from tests.replica.harness import ReplicaHarness
 
 PLAN = "WAZAA#29"
 WORDS = "A theory of everything"
-REFUSED = "Nothing was approved: no comment shows proposal"
+REFUSED = "Nothing was approved: no comment shows draft"
 
 
 def find_proposal_comment(harness: ReplicaHarness) -> Comment:

@@ -77,7 +77,7 @@ def test_approve_and_reject_require_write_permission(answer: str) -> None:
     harness.comment("tom", "WAZAA#29", answer)
     harness.run_until_idle()
 
-    assert "needs write rights" in harness.list_reply_texts("WAZAA#29")[-1]
+    assert "needs write access" in harness.list_reply_texts("WAZAA#29")[-1]
     assert len(OPEN_DRAFTS.of(harness.state)) == 1
     assert read_theory_section(harness) is None
 
@@ -118,7 +118,7 @@ def test_auto_update_requires_maintain_permission() -> None:
     harness.comment("tom", "WAZAA#29", f"{DOCS} --auto-update")
     harness.run_until_idle()
 
-    assert "needs maintain rights" in harness.list_reply_texts("WAZAA#29")[-1]
+    assert "needs maintain access" in harness.list_reply_texts("WAZAA#29")[-1]
     assert not OPEN_DRAFTS.of(harness.state)
     assert harness.jobs == []
 
@@ -129,7 +129,7 @@ def test_draft_permission_is_checked_in_the_target_issues_repository() -> None:
     harness.act(acts.SetRole("anna", RepoName("gerivdb", "FLUENCE"), "rita", Permission.ADMIN))
     harness.comment("rita", "FLUENCE#20", f"{DOCS} --issue WAZAA#29")
     harness.run_until_idle()
-    assert "needs triage rights in the repository of that issue" in harness.list_reply_texts("FLUENCE#20")[-1]
+    assert "needs triage access in the repository of that issue" in harness.list_reply_texts("FLUENCE#20")[-1]
     assert harness.jobs == []
 
     harness.comment("anna", "FLUENCE#20", f"{DOCS} --issue WAZAA#29")
@@ -486,7 +486,7 @@ def test_reject_command_discards_the_draft() -> None:
     assert "was discarded" in harness.list_reply_texts("WAZAA#29")[-1]
     harness.comment("anna", "WAZAA#29", "/ecos approve\n/ecos reject")
     harness.run_until_idle()
-    assert harness.list_reply_texts("WAZAA#29")[-1].count("no such open proposal") == 1, "one sentence for both"
+    assert harness.list_reply_texts("WAZAA#29")[-1].count("no such open draft") == 1, "one sentence for both"
 
 
 @pytest.mark.guard

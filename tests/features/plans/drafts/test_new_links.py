@@ -64,7 +64,7 @@ def test_approval_links_the_listed_items_in_the_approvers_name_and_does_nothing_
     assert harness.state.items[harness.get_item_id(ISSUE)].state == "open"
     assert not APPROVALS.of(harness.state)
     draft = proposal.partition("/ecos approve ")[2][:8]
-    assert f"by the approval of proposal `{draft}` by rita (write)" in say(harness, "/ecos why", ISSUE)
+    assert f"by the approval of draft `{draft}` by rita (write)" in say(harness, "/ecos why", ISSUE)
 
 
 def test_thumb_links_too_and_the_roll_up_shows_the_work():
@@ -273,7 +273,7 @@ def test_undo_that_would_free_a_gated_pull_request_needs_write_rights_in_its_rep
     say(harness, "/ecos blocked by DevTools#162")
     open_pull(harness, "anna", "FLUENCE", "Vouchers", f"Closes {ISSUE}")
 
-    assert "write rights" in say(harness, "/ecos undo section", by="rita")
+    assert "write access" in say(harness, "/ecos undo section", by="rita")
     assert harness.list_links() >= BOTH_LINKS
 
 

@@ -107,4 +107,4 @@ def test_another_thread_is_not_told_what_has_replaced_a_proposal() -> None:
 
     team.ask(f"approve {first}", "FLUENCE#20")
 
-    assert "knows no such open proposal here" in team.list_reply_texts("FLUENCE#20")[-1]
+    assert "knows no such open draft here" in team.list_reply_texts("FLUENCE#20")[-1]

@@ -105,7 +105,7 @@ def test_closes_link_from_an_agent_does_not_make_ecos_close_the_issue(harness: A
     [
         ("ada", CHORE, CHORE, "to itself"),
         ("ada", CHORE, "Vault#7", "no issue that you can see"),
-        ("reno", OTHER, "DevTools#162", "needs triage rights"),
+        ("reno", OTHER, "DevTools#162", "needs triage"),
     ],
 )
 def test_link_tool_refuses_self_links_invisible_targets_and_missing_permission(

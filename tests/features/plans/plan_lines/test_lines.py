@@ -41,7 +41,7 @@ def test_approved_plan_diff_ticks_checkboxes_adds_issue_numbers_and_can_be_undon
     assert plan.now == plan.known() == wanted.replace("by mail", f"by mail ({mail})")
     assert "Nothing to propose" in plan.say("docs --lines")
 
-    assert "needs write rights" in plan.say("undo lines", "tom")
+    assert "needs write access" in plan.say("undo lines", "tom")
     plan.say("undo lines")
     assert plan.now == plan.known() == plan.text
 
@@ -49,7 +49,7 @@ def test_approved_plan_diff_ticks_checkboxes_adds_issue_numbers_and_can_be_undon
 @WAYS
 def test_auto_tick_checks_the_line_of_a_closed_issue_only_once(polls: bool) -> None:
     plan = Plan(PollingHarness("anna") if polls else None)
-    assert "needs maintain rights" in plan.say("docs --tick", "tom")
+    assert "needs maintain access" in plan.say("docs --tick", "tom")
     plan.close(plan.first, plan.cache)
     plan.say("docs --tick")
     assert plan.now == ticked(plan.text, "Read")

@@ -124,7 +124,7 @@ def test_triage_rights_to_the_plan_do_not_link_two_items_of_other_repositories()
     reply = command(harness, "/ecos confirm all", by="tom")
 
     assert list_suggested(harness) == {PULL}
-    assert "needs triage rights" in reply
+    assert "needs triage" in reply
 
 
 def test_triage_rights_for_the_plan_do_not_undo_a_link_between_two_other_repositories():

@@ -34,7 +34,7 @@ def test_command_that_would_unblock_a_pull_request_requires_write_rights(
     gate, pull = build_waiting_pull(description)
 
     gate.comment_and_settle("tom", where, command)
-    assert "takes write rights" in gate.list_reply_texts(where)[-1]
+    assert "takes write access" in gate.list_reply_texts(where)[-1]
     assert not gate.passes(pull)
 
     gate.comment_and_settle("anna", where, command)
@@ -49,7 +49,7 @@ def test_unlinking_a_dependency_requires_write_rights_in_the_pull_requests_repos
     pull = gate.pull("Closes FLUENCE#20")
 
     gate.comment_and_settle("tom", "FLUENCE#20", "/ecos unlink DevTools#162")
-    assert "takes write rights in" in gate.list_reply_texts("FLUENCE#20")[-1]
+    assert "takes write access in" in gate.list_reply_texts("FLUENCE#20")[-1]
     assert not gate.passes(pull)
 
     gate.comment_and_settle("anna", "FLUENCE#20", "/ecos unlink DevTools#162")

@@ -44,7 +44,7 @@ def test_views_promise_no_merge_that_the_app_may_not_do():
     assert sum("/app/installations" in path for path in paths) == 1
     for item in (desk.plan, SECOND):
         assert "no pull request can merge yet" in read_plan(desk, item)
-    assert "demande un droit qui manque" in read_reply(desk, "/ecos plan")
+    assert "demande une permission qui manque" in read_reply(desk, "/ecos plan")
 
 
 def test_plan_asks_for_no_right_to_merge_while_people_merge_by_hand():

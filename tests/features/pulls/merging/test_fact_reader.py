@@ -301,7 +301,7 @@ def test_pull_request_that_passed_only_with_a_stand_in_never_merges(library, nex
     ("stage", "words"),
     [
         (PinStage.FAILS, "A new request tries it again"),
-        (PinStage.RELEASE, "needs a release of lib, which ecos did not find at its last look"),
+        (PinStage.RELEASE, "needs a release of lib, which ecos did not find when it last checked"),
     ],
 )
 def test_pin_that_is_held_up_is_foreseen_as_a_wait(stage, words):

@@ -189,7 +189,7 @@ def test_half_merged_plan_stops_asking_to_mend_a_branch_that_is_green_again():
     desk = start_with_green_main()
     set_main_status(desk, "failure")
     desk.settle()
-    assert "Mend that branch" in read_merge_needs(desk)[NeedKind.HALF_MERGED]
+    assert "Fix that branch" in read_merge_needs(desk)[NeedKind.HALF_MERGED]
     assert f"depends on {SECOND}, whose merge has stopped" in list_notes(desk)[PULLS[-1]]
     set_main_status(desk, "success")
     desk.settle()
@@ -201,4 +201,4 @@ def test_plan_of_one_pull_request_says_that_its_library_is_red():
     set_main_status(desk, "failure")
     desk.settle()
     desk.comment_and_settle("anna", SECOND, "/ecos plan")
-    assert "Mend that branch." in desk.list_reply_texts(SECOND)[-1]
+    assert "Fix that branch." in desk.list_reply_texts(SECOND)[-1]

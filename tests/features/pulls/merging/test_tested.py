@@ -320,7 +320,7 @@ def test_branch_whose_author_has_no_write_rights_is_merged_without_a_job():
     store = desk.world.store
     stranger = next(user.id for user in store.users.values() if user.login == "stranger")
     desk.world.store = store.with_issue(replace(store.issues[desk.get_item_id(FIRST)], author=stranger))
-    assert "without write rights" in desk.read_announcement()
+    assert "without write access" in desk.read_announcement()
 
     desk.merge(FIRST)
 

@@ -31,7 +31,7 @@ def test_ending_an_adoption_removes_rollup_label_and_sub_issue_until_readopted(c
     team = build_linked_team()
     team.ask("adopt", "WAZAA#31")
     assert read_automatic_writes(team) == ALL
-    assert "maintain rights" in team.ask(command, "WAZAA#31", "tom")
+    assert "maintain access" in team.ask(command, "WAZAA#31", "tom")
     assert deserialize_state(serialize_state(team.state)).tables == team.state.tables
 
     assert "I only answer commands" in team.ask(command, "WAZAA#31")

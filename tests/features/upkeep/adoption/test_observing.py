@@ -231,7 +231,7 @@ def test_adopt_command_requires_maintain_rights() -> None:
     harness.run_until_idle()
 
     (said,) = harness.list_reply_texts("WAZAA#31")
-    assert "needs maintain rights" in said
+    assert "needs maintain access" in said
     assert not ADOPTED.of(harness.state)
     assert harness.list_labels("WAZAA#30") == []
 

@@ -201,7 +201,7 @@ def test_approving_a_proposal_lost_in_a_restore_suggests_splitting_again():
     assert f"no longer knows the proposal `{draft}`" in notice
 
     laptop.tell(f"/ecos approve {draft}")
-    assert "This installation of ecos knows no such open proposal" in laptop.list_reply_texts(PLAN)[-1]
+    assert "This installation of ecos knows no such open draft" in laptop.list_reply_texts(PLAN)[-1]
     assert "`/ecos split`" in laptop.list_reply_texts(PLAN)[-1]
     laptop.tell("/ecos drafts")
     assert "`/ecos split`" in laptop.list_reply_texts(PLAN)[-1]
@@ -223,7 +223,7 @@ def test_terminal_approve_asks_for_a_draft_name_if_two_drafts_are_open():
 
     audience = Audience(laptop.state, laptop.history.get_text, "", now=laptop.now)
     (message,) = answer.messages
-    assert "Several proposals are open" in replies._render_mistake(message, audience)
+    assert "Several drafts are open" in replies._render_mistake(message, audience)
 
 
 @long

@@ -185,7 +185,7 @@ def test_late_approve_files_no_issues_if_the_draft_was_rejected_changed_or_expir
     filed = len(laptop.world.store.issues) - before
     assert filed == (2 if since in ("nothing", "rejected by a stranger") else 0)
     replies = "\n".join(laptop.list_reply_texts(PLAN))
-    refusals = ("did not run", "Nothing was approved", "no such open proposal")
+    refusals = ("did not run", "Nothing was approved", "no such open draft")
     assert any(words in replies for words in refusals) == (not filed)
 
 

@@ -50,7 +50,7 @@ class Person:
             self._world.push(item)
             return
         output = self._terminal.run(*find_command(step.words, "repair"))
-        if "has no write rights" in output.text:
+        if "has no write access" in output.text:
             # The log does not have the roles of people, so only the command can find that one is lost.
             assert "Change it by hand." in output.text
         else:
@@ -64,7 +64,7 @@ class Person:
             assert options[0] in step.reason
         elif "never started" in step.reason:
             world.let_ci_start()
-        elif "call it off" in step.reason:
+        elif "cancel it" in step.reason:
             self._run(step.reason, "stop")
         elif "contents: write" in step.reason:
             world.set_contents_right("write")
