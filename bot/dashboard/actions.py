@@ -47,6 +47,7 @@ from bot.features.agents.runs.facts import LimitsCalled
 from bot.features.agents.runs.service.requesting import TextNotApproved, request_run
 from bot.features.agents.split.open_lines import list_lines_without_work
 from bot.features.agents.tools.answering import MAX_ANSWER_LENGTH
+from bot.features.oversight.awareness.signal import AwarenessRuleId
 from bot.record.inbound import DashboardCommandSubmitted, FeatureInbound
 from bot.record.policy import Agent
 from bot.record.text import Span, Text
@@ -113,6 +114,23 @@ async def _handle_confirmation(viewer: Viewer, request: Request) -> None:
     if pending is None or pending.text != request.form.get("version"):
         raise PageOutdated
     await _submit_or_raise(viewer, request, NoChangeConfirmed(item, viewer.user, pending.text))
+
+
+async def _handle_silence(viewer: Viewer, request: Request, *, command: str) -> None:
+    """Give ``command``, which is ``silence`` or ``unsilence``, for the form's rule and item."""
+    assert viewer.user is not None
+    item = await authorize_form_item(viewer, request)
+    rule = request.form.get("rule", "")
+    if rule not in AwarenessRuleId:
+        raise PageOutdated
+    duration = ("for", "14d") if command == "silence" else ()
+    await _submit_or_raise(viewer, request, DashboardCommandSubmitted(item, viewer.user, (command, rule, *duration)))
+
+
+async def _handle_recurring_change_end(viewer: Viewer, request: Request) -> None:
+    assert viewer.user is not None
+    plan = await authorize_form_item(viewer, request, Permission.WRITE)
+    await _submit_or_raise(viewer, request, DashboardCommandSubmitted(plan, viewer.user, ("orders", "--end")))
 
 
 async def _handle_track(viewer: Viewer, request: Request) -> str:
@@ -287,6 +305,9 @@ FORM_HANDLERS: dict[str, Callable[[Viewer, Request], Awaitable[str | FormNotice 
     "/actions/drop": handle_drop,
     "/actions/revert": handle_revert,
     "/actions/stop": _handle_stop,
+    "/actions/silence": partial(_handle_silence, command="silence"),
+    "/actions/unsilence": partial(_handle_silence, command="unsilence"),
+    "/actions/end-recurring-change": _handle_recurring_change_end,
     "/actions/release": _handle_release,
     "/actions/answer": _handle_answer,
     "/actions/confirm": _handle_confirmation,
@@ -317,5 +338,12 @@ CONFIRMATIONS = {
     "/actions/reject": message("The proposal is rejected."),
     "/actions/save-draft": draft_forms.SAVED_MESSAGE,
     "/actions/release": message("The issue no longer waits for you."),
+    "/actions/stop": message("Stopped. No agent takes the issue until you let agents retry."),
+    "/actions/pause": message("Paused. The agent takes no new work."),
+    "/actions/resume": message("The agent tries again now."),
+    "/actions/track": message("The issue is now a plan."),
+    "/actions/silence": message("Hidden for two weeks."),
+    "/actions/unsilence": message("It is no longer hidden."),
+    "/actions/end-recurring-change": message("The change is no longer repeated."),
 }
-"""The success message for each action whose row disappears from the page afterwards."""
+"""What the next page says after each action."""

@@ -2,13 +2,16 @@
 
 from dataclasses import dataclass
 
+from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId
 from bot.dashboard.cache import PageCache
+from bot.dashboard.controls import may_take_step
 from bot.dashboard.page import BotParts, Viewer
 from bot.dashboard.runs.rows import UsageRow
 from bot.dashboard.runs.usage import may_see_cost
 from bot.features.oversight.awareness.next_step.finder import StepFinder
 from bot.features.oversight.awareness.next_step.plan_stage import describe_plan_stage
+from bot.features.oversight.awareness.next_step.step import StepKind
 from bot.features.oversight.awareness.stage.description import StageDescription
 from bot.features.oversight.awareness.stage.usage import PlanUsage, sum_plan_usage
 
@@ -22,17 +25,24 @@ class StageCard:
 
 
 async def build_stage_card(viewer: Viewer, parts: BotParts, plan: IssueId) -> StageCard:
-    def compute(reader: Viewer) -> tuple[StageDescription, PlanUsage] | None:
+    def compute(reader: Viewer) -> tuple[StageDescription, StepKind, PlanUsage] | None:
         audience = reader.audience
         finder = StepFinder(audience, reader.live)
         stage = describe_plan_stage(plan, finder, audience.state.policy.language)
-        return (stage, sum_plan_usage(plan, audience.work)) if stage else None
+        return (stage, finder.find_step(plan).kind, sum_plan_usage(plan, audience.work)) if stage else None
 
     cached = await parts.get_shared(PageCache).get_or_compute(plan, viewer, compute, "stage")
     if cached is None:
         return StageCard()
-    stage, usage = cached
-    return StageCard(stage, await _describe_usage(viewer, usage))
+    stage, step, usage = cached
+    return StageCard(await remove_forbidden_step(stage, step, plan, viewer), await _describe_usage(viewer, usage))
+
+
+async def remove_forbidden_step(
+    stage: StageDescription, step: StepKind, plan: IssueId, viewer: Viewer
+) -> StageDescription:
+    """Return ``stage``, without the button of the next ``step`` if the viewer may not take that."""
+    return stage if await may_take_step(step, plan, viewer) else replace(stage, next_text="", next_path="")
 
 
 async def _describe_usage(viewer: Viewer, usage: PlanUsage) -> UsageRow | None:

@@ -2,10 +2,17 @@
 
 from collections.abc import Sequence
 from copy import replace
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from bot.basics.vocabulary import DraftId, IssueId
-from bot.dashboard.page import Viewer, format_iso_time
+from bot.dashboard.controls import (
+    Control,
+    find_request_version,
+    list_entry_controls,
+    list_signal_controls,
+    select_usable_controls,
+)
+from bot.dashboard.page import BotParts, Viewer, format_iso_time
 from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.runs.turns.finder import find_approval_subject
 from bot.features.oversight.awareness.drafts import find_drafts
@@ -17,7 +24,6 @@ from bot.features.oversight.review.data import NamedItem
 from bot.features.oversight.review.issue_review import name_item
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.features.plans.drafts.texts import can_be_approved
-from bot.state.feature_tables.consent import find_time_of_last_request
 from bot.text.markdown.strip import strip_markdown
 
 MAX_NAMED_EVIDENCE = 5
@@ -50,6 +56,8 @@ class SignalRow:
     """The plan or issue whose review has the workflows that this row asks to approve."""
     request_version: int | None = None
     """If the viewer can allow another person's request here, what identifies the item as this row shows it."""
+    controls: list[Control] = field(default_factory=list)
+    """The operations that it advises. :func:`offer_controls` leaves those that the viewer may use."""
 
 
 @dataclass(frozen=True)
@@ -63,6 +71,8 @@ class DraftRow:
     text: str | None
     can_approve: bool
     url: str
+    may_approve: bool = False
+    """Whether the viewer has the access to approve it. Only "Needs you" says that."""
 
 
 def build_signal_row(signal: AwarenessSignal, viewer: Viewer, more: int = 0) -> SignalRow:
@@ -79,6 +89,7 @@ def build_signal_row(signal: AwarenessSignal, viewer: Viewer, more: int = 0) -> 
         since=format_iso_time(signal.since),
         evidence=_name_evidence(signal.evidence, viewer),
         silence=str(format_silence_command(signal, viewer.audience)),
+        controls=list_signal_controls(signal, viewer),
     )
 
 
@@ -101,15 +112,14 @@ def build_entry_row(entry: Entry, viewer: Viewer, more: int = 0) -> SignalRow:
         evidence=_name_evidence(others, viewer),
         silence=None,
         workflows_of=workflows_of,
-        request_version=_find_request_version(entry, viewer),
+        request_version=find_request_version(entry.turns[0], viewer) if entry.turns else None,
+        controls=list_entry_controls(entry, viewer),
     )
 
 
-def _find_request_version(entry: Entry, viewer: Viewer) -> int | None:
-    wait = entry.turns[0].wait if entry.turns else None
-    if wait is None or viewer.user is None or not (wait.includes_writers or wait.names(viewer.user)):
-        return None
-    return find_time_of_last_request(wait.item, viewer.audience.state)
+async def offer_controls(rows: Sequence[SignalRow], viewer: Viewer, parts: BotParts) -> list[SignalRow]:
+    """Return ``rows`` with only the controls that the viewer may use. Roles are not cached with the rows."""
+    return [replace(row, controls=await select_usable_controls(row.controls, viewer, parts)) for row in rows]
 
 
 def _name_evidence(items: Sequence[IssueId], viewer: Viewer) -> Evidence:

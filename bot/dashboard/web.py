@@ -331,7 +331,7 @@ class Dashboard:
                 return self._render_form_page(http, outcome)
             confirmation = outcome.text if isinstance(outcome, FormNotice) else CONFIRMATIONS.get(http.scope["path"])
             next_path = outcome.path if isinstance(outcome, FormNotice) else outcome
-            response = RedirectResponse(next_path or _get_referrer_path(http), 303)
+            response = RedirectResponse(next_path or _get_referrer_path(http) + _read_anchor(form), 303)
             if confirmation:
                 self.cookies.set(response, "done", self.cookies.build_signed_value("done", confirmation))
             return response
@@ -375,6 +375,12 @@ def _get_referrer_path(http: Http) -> str:
     """Return the local URL of the page from which the request came, such as the one with the form, or ``/``."""
     match = re.fullmatch(r"https?://[^/]+(/.*)", http.headers.get("referer", ""))
     return sanitize_redirect_path(match[1]) if match else "/"
+
+
+def _read_anchor(form: dict[str, str]) -> str:
+    """Return the fragment of the place on its page to which ``form`` returns, or nothing."""
+    anchor = form.get("anchor", "")
+    return f"#{anchor}" if re.fullmatch(r"[\w-]{1,100}", anchor, re.ASCII) else ""
 
 
 def _choose_back_link(http: Http, status: int) -> str:

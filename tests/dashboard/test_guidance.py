@@ -114,7 +114,8 @@ def test_needs_you_list_on_a_plan_page_is_the_home_page_list_limited_to_the_plan
     plan_page = strip_html_tags(visitor.html(PLAN))
 
     assert "Needs you 2 " in home_page
-    assert "Plan WAZAA#29 The plan 1 pull request Review the plan" in home_page
+    assert "Plan WAZAA#29" not in home_page
+    assert visitor.html("/").count('href="/review/gerivdb/WAZAA/29"') == 1
     assert "Pull request WAZAA#30" in home_page
     assert "Pull request WAZAA#32" in home_page
     assert "Needs you 1 " in plan_page

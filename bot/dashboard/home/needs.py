@@ -5,18 +5,22 @@ from collections.abc import Callable, Sequence
 from copy import replace
 
 from bot.basics.vocabulary import DraftId, IssueId
+from bot.dashboard.controls import may_take_step
 from bot.dashboard.home.rows import FoundNeeds, Group, MergeRow, Needs, PlanToReview, ReviewRow, Reviews
 from bot.dashboard.page import BotParts, Viewer, format_iso_time
 from bot.dashboard.plan import PlanPresenter
 from bot.dashboard.questions import describe_open_question
 from bot.dashboard.runs.pages import build_run_rows, list_paused_profiles
-from bot.dashboard.signals import build_draft_row, build_entry_row
+from bot.dashboard.signals import DraftRow, build_draft_row, build_entry_row, offer_controls
+from bot.dashboard.submitting import find_item_by_path
 from bot.features.oversight.awareness.needs import Entry, NeedKind, collect_needs, is_stopped
 from bot.features.oversight.awareness.next_step.finder import StepFinder
+from bot.features.oversight.awareness.next_step.step import StepKind
 from bot.features.oversight.awareness.next_step.wording import StepDescription, describe_step
 from bot.features.oversight.awareness.ranking import list_need_signals
 from bot.features.oversight.awareness.reviews import count_doubtful_issues
 from bot.features.oversight.awareness.signal import AwarenessRuleId
+from bot.features.oversight.review.data import NamedItem
 from bot.features.oversight.review.issue_review import name_item
 from bot.features.pulls.merging.texts import describe_stage
 from bot.orchestrator.say.audience import Audience
@@ -56,7 +60,7 @@ _CAUSES_THAT_PASS = (
 def group_needs(viewer: Viewer, entries: Sequence[Entry]) -> FoundNeeds:
     """Sort the ``entries`` of what needs the user into groups."""
     groups = defaultdict[str, list[Entry]](list)
-    for entry in entries:
+    for entry in _leave_out_repeated_reviews(entries):
         groups[NEED_GROUPS.get(entry.rule, "obstacles")].append(entry)
 
     def build_group[Row](name: str, build_row: Callable[[Entry], Row | None]) -> Group[Row]:
@@ -72,6 +76,12 @@ def group_needs(viewer: Viewer, entries: Sequence[Entry]) -> FoundNeeds:
         dropped=build_group("dropped", lambda entry: build_entry_row(entry, viewer)),
         reviews=_describe_reviews(groups["reviews"], viewer),
     )
+
+
+def _leave_out_repeated_reviews(entries: Sequence[Entry]) -> list[Entry]:
+    """Leave out the review of an item whose obstacle has a row that leads to that review."""
+    obstructed = {entry.item for entry in entries if entry.rule in (NeedKind.HALF_MERGED, NeedKind.PIN)}
+    return [entry for entry in entries if entry.rule is not NeedKind.REVIEW or entry.item not in obstructed]
 
 
 def group_plan_needs(plan: PlanPresenter) -> FoundNeeds:
@@ -102,7 +112,7 @@ def _find_pulls(planned: set[IssueId], audience: Audience) -> set[IssueId]:
 
 
 async def add_viewer_actions(found: FoundNeeds, viewer: Viewer, parts: BotParts) -> Needs:
-    """Complete ``found`` with the rows of questions, stopped runs and paused profiles."""
+    """Complete ``found`` with the rows of questions, stopped runs and paused profiles, and the viewer's controls."""
     questions = [row for item in found.questions.rows if (row := await describe_open_question(viewer, item))]
     still_stopped = (item for item in found.stopped.rows if is_stopped(item, viewer.audience.state))
     runs = await build_run_rows(viewer, parts, still_stopped)
@@ -110,13 +120,30 @@ async def add_viewer_actions(found: FoundNeeds, viewer: Viewer, parts: BotParts)
     profiles = [row for row in paused if row.name in found.profiles]
     return Needs(
         questions=Group(questions, len(questions) + found.questions.omitted_count),
-        obstacles=found.obstacles,
+        obstacles=replace(found.obstacles, rows=await offer_controls(found.obstacles.rows, viewer, parts)),
         profiles=Group(profiles, len(profiles)),
         stopped=Group(runs, len(runs) + found.stopped.omitted_count),
-        drafts=found.drafts,
-        dropped=found.dropped,
-        reviews=found.reviews,
+        drafts=replace(found.drafts, rows=[await _offer_approval(row, viewer) for row in found.drafts.rows]),
+        dropped=replace(found.dropped, rows=await offer_controls(found.dropped.rows, viewer, parts)),
+        reviews=replace(
+            found.reviews,
+            rows=[await _offer_step(row, viewer) for row in found.reviews.rows],
+            plans=[await _offer_step(row, viewer) for row in found.reviews.plans],
+        ),
     )
+
+
+def find_named_item(item: NamedItem, viewer: Viewer) -> IssueId:
+    return find_item_by_path(viewer, f"{item.repository}/{item.number}")
+
+
+async def _offer_approval(row: DraftRow, viewer: Viewer) -> DraftRow:
+    return replace(row, may_approve=await may_take_step(StepKind.APPROVE, find_named_item(row.item, viewer), viewer))
+
+
+async def _offer_step[Row: (ReviewRow, PlanToReview)](row: Row, viewer: Viewer) -> Row:
+    item = find_named_item(row.item, viewer)
+    return replace(row, may_take_step=await may_take_step(row.next_step.kind, item, viewer))
 
 
 def _describe_reviews(entries: Sequence[Entry], viewer: Viewer) -> Reviews:

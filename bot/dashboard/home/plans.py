@@ -5,11 +5,12 @@ from dataclasses import dataclass
 
 from bot.basics.vocabulary import IssueId
 from bot.dashboard.forecast import forecast_completion
-from bot.dashboard.home.needs import find_open_pulls, list_pulls_to_review
+from bot.dashboard.home.needs import find_named_item, find_open_pulls, list_pulls_to_review
 from bot.dashboard.home.rows import PlanRisk, PlanRow, PlanToReview
 from bot.dashboard.page import Viewer
 from bot.dashboard.plan import PlanPresenter
 from bot.dashboard.plan_rows import SummaryRow
+from bot.dashboard.plan_stage import remove_forbidden_step
 from bot.dashboard.signals import build_draft_rows
 from bot.features.oversight.awareness.needs import Entry
 from bot.features.oversight.awareness.next_step.finder import StepFinder
@@ -52,14 +53,25 @@ def build_plan_row(summarized: SummarizedPlan, all_signals: Sequence[AwarenessSi
     progressed_at = summarized.activity.progressed_at
     drafts = OPEN_DRAFTS.of(plan.audience.state).values()
     has_draft = any(draft.item == plan.master for draft in drafts)
+    stage = describe_plan_stage(plan.master, steps, plan.language)
     return PlanRow(
         **summarized.summary,
         activity=summarized.activity.liveness.value,
         last_progress=format_day(progressed_at) if progressed_at else None,
         risk=_assess_plan_risk(plan, summarized.summary, all_signals),
         drafts=len(build_draft_rows(plan.master, plan.viewer)) if has_draft else 0,
-        stage=describe_plan_stage(plan.master, steps, plan.language),
+        stage=stage,
+        next_step=steps.find_step(plan.master).kind if stage else None,
     )
+
+
+async def offer_next_step(row: PlanRow, viewer: Viewer) -> PlanRow:
+    """Return ``row``, without the button of its next step if the viewer may not take that."""
+    stage = row["stage"]
+    if stage is None or row["next_step"] is None:
+        return row
+    offered = await remove_forbidden_step(stage, row["next_step"], find_named_item(row["item"], viewer), viewer)
+    return {**row, "stage": offered}
 
 
 def list_plans_to_review(
@@ -75,6 +87,7 @@ def list_plans_to_review(
             worth_a_look=count_doubtful_issues(pulls, plan.audience),
             next_step=describe_step(steps.find_step(plan.master), plan.audience, plan.language),
             is_being_merged=pulls <= _find_pulls_being_merged(plan),
+            pull_urls=tuple(map(plan.audience.format_item_url, sorted(pulls))),
         )
         for plan, pulls in pulls_by_plan.items()
         if pulls

@@ -12,6 +12,7 @@ from bot.dashboard.runs.rows import ProfileRow, ProgramRow, RunRow
 from bot.dashboard.signals import DraftRow, SignalRow
 from bot.dashboard.starting.first_steps import FirstSteps, PlanFileList
 from bot.dashboard.starting.preflight import BaseTestNotice
+from bot.features.oversight.awareness.next_step.step import StepKind
 from bot.features.oversight.awareness.next_step.wording import StepDescription
 from bot.features.oversight.awareness.stage.description import StageDescription
 from bot.features.oversight.review.data import NamedItem
@@ -62,6 +63,7 @@ class ReviewRow:
     """Whether pages show its plan in its place."""
     worth_a_look: int
     next_step: StepDescription
+    may_take_step: bool = True
 
 
 @dataclass(frozen=True)
@@ -74,6 +76,9 @@ class PlanToReview:
     next_step: StepDescription
     is_being_merged: bool = False
     """Whether the plan's request to merge waits for each of those pull requests."""
+    pull_urls: tuple[str, ...] = ()
+    """The addresses of those pull requests, if they have rows of their own."""
+    may_take_step: bool = True
 
 
 @dataclass(frozen=True)
@@ -86,7 +91,7 @@ class Reviews(Group[ReviewRow]):
 
 @dataclass(frozen=True)
 class FoundNeeds:
-    """What needs the user, as it is cached. Rows that depend on a viewer's rights are only named."""
+    """What needs the user, as it is cached. Rows that depend on a viewer's access are only named."""
 
     questions: Group[IssueId]
     obstacles: Group[SignalRow]
@@ -129,6 +134,8 @@ class PlanRow(SummaryRow):
     risk: PlanRisk | None
     drafts: int
     stage: StageDescription | None
+    next_step: StepKind | None
+    """It is None for a plan without a stage."""
 
 
 class ExternalClaimRow(ClaimRow):

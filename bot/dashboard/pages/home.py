@@ -8,13 +8,13 @@ from bot.basics.vocabulary import HOUR, IssueId
 from bot.dashboard.cache import PageCache
 from bot.dashboard.home.failures import count_failures
 from bot.dashboard.home.needs import MAX_ROWS_PER_GROUP, add_viewer_actions, group_needs
-from bot.dashboard.home.plans import build_plan_row, list_plans_to_review, summarize_plans
+from bot.dashboard.home.plans import build_plan_row, list_plans_to_review, offer_next_step, summarize_plans
 from bot.dashboard.home.rows import ExternalClaimRow, FoundNeeds, Group, HomeActions, HomePage, Overview
 from bot.dashboard.page import Page, Request, Viewer
 from bot.dashboard.pages.agents import build_claim_row
 from bot.dashboard.runs.activities import list_job_rows
 from bot.dashboard.runs.pages import list_paused_profiles, list_running_agents
-from bot.dashboard.signals import build_entry_row, build_signal_row
+from bot.dashboard.signals import build_entry_row, build_signal_row, offer_controls
 from bot.dashboard.starting.adoption import find_plan_to_adopt
 from bot.dashboard.starting.first_steps import Candidates, add_buttons, find_first_steps, offer_plan_files
 from bot.dashboard.starting.preflight import list_base_test_notices
@@ -55,7 +55,15 @@ async def show_home(viewer: Viewer, request: Request) -> HomePage:
         failures=count_failures(viewer, parts),
         plan_to_adopt=find_plan_to_adopt(viewer, parts),
     )
-    return {**cached["overview"], **needs, **actions}
+    overview = cached["overview"]
+    return {
+        **overview,
+        **needs,
+        **actions,
+        "attention": await offer_controls(overview["attention"], viewer, parts),
+        "advice": await offer_controls(overview["advice"], viewer, parts),
+        "masters": [await offer_next_step(row, viewer) for row in overview["masters"]],
+    }
 
 
 def _build_home_data(viewer: Viewer, *, as_json: bool) -> _CachedHome:

@@ -34,7 +34,7 @@ from bot.dashboard.plan_views.contents import PlanContents
 from bot.dashboard.plan_views.counts import count_plan_contents
 from bot.dashboard.plan_views.tree import build_tree
 from bot.dashboard.runs.activities import list_plan_rows
-from bot.dashboard.signals import build_draft_rows, build_signal_row
+from bot.dashboard.signals import build_draft_rows, build_signal_row, offer_controls
 from bot.dashboard.starting.buttons import offer_buttons
 from bot.dashboard.starting.preflight import list_base_test_notices
 from bot.dashboard.suggestions import list_suggestion_rows
@@ -79,6 +79,8 @@ async def show_plan(viewer: Viewer, request: Request) -> PlanPage:
     controls = PlanControls()
     if needs is not None:
         controls["needs"] = await add_viewer_actions(needs, viewer, request.parts)
+        advice_rows = await offer_controls(body["advice"]["rows"], viewer, request.parts)
+        body = {**body, "advice": {"rows": advice_rows, "more": body["advice"]["more"]}}
         has_work = body["has_work_to_run"] and not _is_all_under_way(item, card, viewer)
         controls["buttons"] = await offer_buttons(viewer, item, has_work_to_run=has_work)
         controls["may_link"] = await viewer.has_permission(Permission.TRIAGE, item.repo)

@@ -21,7 +21,7 @@ export default async function ({ live, plain, prefix, press, onIssue, check, che
   await live.locator(".output").getByText("--- ").waitFor();
   await check(live);
   await act(working, "Stop", "stopped");
-  await act(working, "Allow again", "running");
+  await act(working, "Let agents retry", "running");
 
   await visit(asking);
   await check(live);

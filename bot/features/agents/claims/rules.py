@@ -251,14 +251,14 @@ def _evaluate_verb(
 def identify_wait_for_person(item: IssueId, state: State) -> TextId | None:
     """Return an id of the wait for a person that releasing ``item`` would end.
 
-    It is the text id of the open question, or an empty id for a stop without a question. The result is
+    It is the text id of the open question, or an empty id for a stop, or if agents gave up. The result is
     ``None`` if there is no such wait, or if the release would end a claim instead.
     """
     if item in CLAIMS.of(state) or is_persons_pull(item, state):
         return None
     if question := find_open_question(item, state):
         return question.text
-    return TextId("") if _waits_for_release(item, state) else None
+    return TextId("") if _waits_for_release(item, state) or has_lapses(item, state) else None
 
 
 def _waits_for_release(item: IssueId, state: State) -> bool:
