@@ -5,6 +5,7 @@ link has that of the last change to its text, and people who begin with ecos lin
 """
 
 from bisect import bisect_right
+from collections import Counter
 from collections.abc import Iterable, Iterator
 from copy import replace
 from dataclasses import dataclass
@@ -34,6 +35,7 @@ from bot.work.activity import (
     assess_plan_activity,
     find_closed_parts_of_dropped_items,
 )
+from bot.work.breakdown import Place, place_open_work
 from bot.work.count import count_plan
 from bot.work.plan import (
     combine_final_statuses,
@@ -154,8 +156,8 @@ def forecast_completion(
             translate(_UNRESOLVED_DEPENDENCY_TEXT) % placeholders,
             obstacle=translate(message("waits for an unknown item")),
         )
-    task_count = len(unticked) + count.open_goals
-    if not open_items and not task_count:
+    open_by_place = Counter(place_open_work(master, count, work).values())
+    if not open_by_place.keys() - {Place.OUTSIDE}:
         return Forecast(translate(message("No work is open.")))
     if assess_plan_activity(master, work).liveness is PlanLiveness.DORMANT:
         return Forecast(translate(_DORMANT_PLAN_TEXT) % _LIMIT_PLACEHOLDERS, obstacle=translate(message("dormant")))
@@ -163,15 +165,14 @@ def forecast_completion(
         chains = ChainLengths(_measure_longest_open_chain(waits), _measure_longest_finished_chain(items, work))
     except CycleError:
         return Forecast(translate(message("No date yet: items wait for one another in a cycle.")))
-    counts = (len(open_items), task_count, len(waits.keys() - contained_items.keys() - open_items - {master}))
+    counts = tuple(open_by_place[place] for place in Place)
     history = _build_history(zip(items), audience)
     result = _build_forecast(history, work.today, counts, chains, language)
     if with_record and result.p85:
         result = _add_track_record(result, history, work.today, language)
-    if not (sub_items := items - own_items):
-        return result
-    note = translate(_SUB_ITEMS_TEXT) % {"open": len(sub_items & open_items), "closed": len(sub_items - open_items)}
-    return replace(result, details=(*result.details, note))
+    if items - own_items - open_items:
+        return replace(result, details=(*result.details, translate(_SUBTASKS_TEXT)))
+    return result
 
 
 def count_weekly_progress(master: IssueId, audience: Audience, weeks: int = 12) -> list[Count]:
@@ -281,11 +282,11 @@ def _measure_longest_finished_chain(items: Iterable[IssueId], work: WorkModel) -
 
 @lru_cache(maxsize=1024)
 def _build_forecast(
-    history: WorkHistory, today: int, counts: tuple[int, int, int], chains: ChainLengths, language: Language
+    history: WorkHistory, today: int, counts: tuple[int, ...], chains: ChainLengths, language: Language
 ) -> Forecast:
     """Estimate the dates from ``history``, and put the forecast into words.
 
-    ``counts`` has the numbers of open items, of unticked tasks, and of blockers outside the plan's work.
+    ``counts`` has the number of open items and tasks for each ``Place``.
     """
     translate = Translations(language).gettext
     pace = measure_pace(today, history.finished, history.kept)
@@ -323,9 +324,9 @@ def _add_track_record(base_forecast: Forecast, history: WorkHistory, today: int,
 
 _LIKELY_DATE_TEXT = message("Likely done by %(late)s.")
 _CHANCES_TEXT = message("The chance is 50\u00a0%% by %(early)s, and 85\u00a0%% by %(late)s.")
-_TRACK_RECORD_TEXT = message("Tried on this plan's past, %(held)s of %(past)s four-week forecasts held.")
+_TRACK_RECORD_TEXT = message("Tested on this plan's past weeks, the forecast was met %(held)s of %(past)s times.")
 _NO_TRACK_RECORD_TEXT = message("This plan's past is too short to check the forecast against.")
-_SUB_ITEMS_TEXT = message("Unlike the progress bar, this counts sub-items: %(open)s open, %(closed)s closed.")
+_SUBTASKS_TEXT = message("Finished subtasks count towards the pace too.")
 _DROPPED_DEPENDENCY_TEXT = message("No date: this plan waits for %(item)s, which was dropped.")
 _UNRESOLVED_DEPENDENCY_TEXT = message("No date: %(item)s waits for something that ecos cannot find or show here.")
 _DORMANT_PLAN_TEXT = message("No date: this plan is dormant. Nothing was finished, started or added in %(idle)s weeks.")
@@ -344,10 +345,12 @@ _LIMIT_PLACEHOLDERS = {
     "years": HORIZON_WEEKS // 52,
 }
 _REMAINING_WORK_TEXTS = (
-    message("Open items: %(count)s."),
-    message("Tasks without an issue: %(count)s."),
+    message("Open tasks: %(count)s."),
+    message("Open tasks that are not in the total: %(count)s."),
+    message("Open subtasks: %(count)s."),
     message("Blockers outside the plan: %(count)s."),
 )
+"""A sentence for each ``Place``, in their order."""
 
 
 def _describe_pace_so_far(history: WorkHistory, today: int, language: Language) -> str:
@@ -368,7 +371,7 @@ def _describe_pace_so_far(history: WorkHistory, today: int, language: Language) 
 
 
 def _list_forecast_details(
-    pace: PaceHistory, counts: tuple[int, int, int], chain_length: int
+    pace: PaceHistory, counts: tuple[int, ...], chain_length: int
 ) -> Iterator[tuple[str, dict[str, int]]]:
     """Yield the untranslated sentences that say what a forecast is based on, each with the values for its
     placeholders.

@@ -17,6 +17,7 @@ from bot.orchestrator.say.dependency_report import build_dependency_report
 from bot.state.feature_tables.ci_runs import CI_RUNS, explain_unstarted_run, list_latest_failed_runs
 from bot.state.feature_tables.taken import find_taken_reason
 from bot.state.repo_settings import get_check_level
+from bot.work.breakdown import Place
 from bot.work.endings import get_end_reason
 from bot.work.merge_dependencies import (
     find_merge_dependencies,
@@ -71,16 +72,21 @@ class PlanPresenter:
     def contained_items(self) -> Mapping[IssueId, IssueId]:
         """The plan's work at any depth, each item mapped to its parent nearest to the plan."""
         parents = find_contained_work(self.master, self.audience.work)
-        named_pulls = sorted(self.rollup.count.items - parents.keys())
-        return {**parents, **dict.fromkeys(named_pulls, self.master)}
+        count = self.rollup.count
+        others = sorted(count.items.union(count.also_open_items) - parents.keys())
+        return {**parents, **dict.fromkeys(others, self.master)}
 
     @cached_property
     def forecast(self) -> Forecast:
         return forecast_completion(self.master, self.audience, self.language)
 
+    def is_outside(self, item: IssueId) -> bool:
+        """Return whether ``item`` is an open blocker that is no work of the plan."""
+        return self.rollup.places.get(item) is Place.OUTSIDE
+
     def list_items_with_status(self, status: str) -> list[IssueId]:
         if status == INDIRECT_LIST:
-            return [item for item in self.rollup.open if item not in self.contained_items]
+            return [item for item in self.rollup.open if self.is_outside(item)]
         return [item for item, item_status in self.item_statuses.items() if item_status == status]
 
     def build_summary(self, prediction: Forecast | None = None) -> SummaryRow:

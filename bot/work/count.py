@@ -31,9 +31,11 @@ class PlanCount(Record):
     uncounted_pulls: tuple[IssueId, ...] = ()
     """The pull requests for the plan that are not its pieces, such as one that delivers several of its issues."""
     open_goals: int = 0
-    """Those of ``also_open`` that are goals: entries that have neither a checkbox nor an item."""
+    """Those of ``also_open`` that have neither a checkbox nor an item."""
+    also_open_items: tuple[IssueId, ...] = ()
+    """Those of ``also_open`` that are issues or pull requests. There are none while a piece is open."""
     open_pulls: tuple[IssueId, ...] = ()
-    """Those of ``also_open`` that are pull requests for the master issue itself, once all its pieces have ended."""
+    """Those of ``also_open_items`` that are pull requests for the master issue itself."""
 
     def list_pieces_with_status(self, final_status: WorkStatus | None) -> list[Piece]:
         """List the pieces that ended with ``final_status``, or the open pieces if it is None."""
@@ -73,6 +75,7 @@ def count_plan(plan: IssueId, work: WorkModel) -> PlanCount:
     open_goals = len(work.get_plan_entry_listing(plan).goals)
     also_open = open_goals + sum(not task.ticked for task in progress.uncounted_tasks)
     open_pulls: tuple[IssueId, ...] = ()
+    open_items = set[IssueId]()
     # While a piece is open, it keeps the bar from being full, and this work may be a part of it.
     if count.done == count.total:
         if is_master:
@@ -80,8 +83,14 @@ def count_plan(plan: IssueId, work: WorkModel) -> PlanCount:
             open_pulls = tuple(pull for pull in list_open_solving_pulls(plan, work) if pull not in contained)
         open_pulls += tuple(filter(work.counts_as_open, model_pulls))
         wholes = (plan, *(item for piece in model_pieces if piece.end is WorkStatus.DONE for item in piece.items))
-        also_open += sum(_count_open_items(whole, work) for whole in wholes) + len(open_pulls)
-    return replace(count, also_open=also_open, open_goals=open_goals, open_pulls=open_pulls)
+        open_items.update(open_pulls, *(_find_open_items(whole, work) for whole in wholes))
+    return replace(
+        count,
+        also_open=also_open + len(open_items),
+        open_goals=open_goals,
+        also_open_items=tuple(sorted(open_items)),
+        open_pulls=open_pulls,
+    )
 
 
 def list_open_goals_by_plan(plan: IssueId, work: WorkModel) -> dict[IssueId, list[PlanEntry]]:
@@ -132,11 +141,11 @@ def _list_uncounted_pulls(plan: IssueId, counted_items: set[IssueId], work: Work
     return tuple(sorted(pulls - counted_items - find_pulls_that_solve_issues(pulls, counted_items, work)))
 
 
-def _count_open_items(plan: IssueId, work: WorkModel) -> int:
-    """Count the open items in ``plan`` at any depth. An issue and the pull request that solves it are one."""
+def _find_open_items(plan: IssueId, work: WorkModel) -> set[IssueId]:
+    """Find the open items in ``plan`` at any depth. An issue and the pull request that solves it are one."""
     items = set(filter(work.counts_as_open, find_contained_work(plan, work)))
     pulls = {item for item in items if is_pull_request(item, work)}
-    return len(items - find_pulls_that_solve_issues(pulls, items - pulls, work))
+    return items - find_pulls_that_solve_issues(pulls, items - pulls, work)
 
 
 def count_filled_cells(width: int, *, done: int, total: int, also_open: int) -> int:

@@ -30,7 +30,7 @@ def test_steady_pace_gives_forecast_dates_and_a_track_record() -> None:
     said = Plan().compute_forecast()
     assert said.summary == "Likely done by 2024-11-19."
     assert said.details[0] == "The chance is 50\u00a0% by 2024-11-09, and 85\u00a0% by 2024-11-19."
-    assert said.record == "Tried on this plan's past, 11 of 11 four-week forecasts held."
+    assert "11 of 11 times" in said.record
     assert Plan().compute_forecast() is said, "the same inputs are not computed again"
     assert (young := Plan(12).compute_forecast()).past
     assert "too short" in young.record, "forecasts that overlap prove nothing"
@@ -127,8 +127,8 @@ def test_fresh_installation_forecasts_from_imported_issue_history() -> None:
     said = forecast_completion(master, audience)
     assert said.p85 is not None
     assert said.details[1:] == (
-        "Open items: 1.",
-        "Tasks without an issue: 1.",
+        "Open tasks: 1.",
+        "Open tasks that are not in the total: 1.",
         "In the last 4 weeks: 5 finished, 0 added.",
     )
     assert forecast_completion(master, audience, with_record=False) == replace(said, record="") != said
@@ -136,7 +136,7 @@ def test_fresh_installation_forecasts_from_imported_issue_history() -> None:
     weeks = [(week.done, week.total) for week in count_weekly_progress(master, audience, 5)]
     assert weeks == [(0, 7), (2, 7), (3, 7), (4, 7), (5, 6)]
     outsider = replace(audience, state=filter_visible_state(harness.state, {master.repo}))
-    assert forecast_completion(master, outsider).details == ("Tasks without an issue: 1.",)
+    assert forecast_completion(master, outsider).details == ("Open tasks: 1.",)
 
 
 def test_sandbox_story_with_impossible_issue_dates_is_rejected() -> None:
@@ -175,7 +175,10 @@ def test_forecast_counts_nested_sub_issues_like_direct_sub_issues() -> None:
         parent = nested.part(closed=closed, of=parent)
     assert nested.compute_forecast().summary == flat.compute_forecast().summary != Plan().compute_forecast().summary
     assert {*nested.compute_forecast().details} ^ {*flat.compute_forecast().details} == {
-        "Unlike the progress bar, this counts sub-items: 2 open, 1 closed."
+        "Open tasks: 12.",
+        "Open tasks: 10.",
+        "Open subtasks: 2.",
+        "Finished subtasks count towards the pace too.",
     }
 
 
@@ -186,7 +189,7 @@ def test_finished_sub_issues_of_a_dropped_phase_still_count_toward_the_pace() ->
     for week in range(6):
         plan.part(closed=7 * week, of=phase)
     plan.part(of=phase)
-    assert plan.compute_forecast().details[1:3] == ("Open items: 10.", "In the last 6 weeks: 6 finished, 0 added.")
+    assert plan.compute_forecast().details[1:3] == ("Open tasks: 10.", "In the last 6 weeks: 6 finished, 0 added.")
 
 
 @pytest.mark.slow
@@ -195,9 +198,9 @@ def test_forecast_excludes_sub_issues_hidden_from_the_viewer_and_their_children(
     hidden = team.add("B", f"Part of {team.add('A')}", "Vault")
     team.add("C", f"Part of {hidden}", "Vault")
     master, audience = team.get_item_id("WAZAA#29"), team.audience()
-    assert forecast_completion(master, audience).details[0] == "Open items: 3."
+    assert forecast_completion(master, audience).details[:2] == ("Open tasks: 1.", "Open subtasks: 2.")
     outsider = replace(audience, state=filter_visible_state(team.state, {master.repo}))
-    assert forecast_completion(master, outsider).details == ("Open items: 1.",)
+    assert forecast_completion(master, outsider).details == ("Open tasks: 1.",)
 
 
 @pytest.mark.parametrize("nested", [False, True])
@@ -288,4 +291,4 @@ def test_unticked_boxes_of_an_inner_plan_count_in_the_outer_forecast() -> None:
 
     said = forecast_completion(harness.get_item_id("WAZAA#29"), Audience(harness.state, harness.history.get_text, ""))
 
-    assert said.details[:2] == ("Open items: 2.", "Tasks without an issue: 2.")
+    assert said.details[:2] == ("Open tasks: 1.", "Open subtasks: 3.")

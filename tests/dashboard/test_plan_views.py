@@ -75,7 +75,7 @@ def test_plan_tree_lists_open_work_first_and_shows_progress_for_each_parent(visi
     assert found["rows"][1]["progress"] == {"done": 0, "total": 2, "also_open": 0}
     assert [*map(name, found["outside"]["rows"])] == ["ECOYSTEM#236"]
     html = visitor.html(PAGE)
-    for words in ("non prévue", "FLUENCE#21, abandonnée", "@anna", "ce plan attend", "Terminé : 2 sur 5"):
+    for words in ("non prévue", "FLUENCE#21, abandonnée", "@anna", "hors du plan", "Terminé : 2 sur 5"):
         assert words in html
     assert len(ids := re.findall(r' id="(.*?)"', html)) == len({*ids})
 
@@ -92,7 +92,7 @@ def test_board_matches_the_tree_items_and_the_status_counts_in_the_header(visito
 
 def test_status_counts_are_explained_include_nested_items_and_ignore_filters(visitor: Visitor) -> None:
     words = " ".join(visitor.html(PAGE).replace("&nbsp;", " ").split())
-    assert "La barre compte les entrées du plan." in words
+    assert "2 sous-tâches ouvertes" in words
     assert "Rien ne correspond" in visitor.html(f"{PAGE}?under=gerivdb/WAZAA%2331")
 
     scene = ForecastScene(0)
@@ -112,7 +112,32 @@ def test_plan_filters_keep_the_parents_of_matches_and_persist_across_tabs(visito
     assert get_board_columns(visitor, "&status=done") == {"done": ["Think", "Ask, see WAZAA#30"]}
     html = visitor.html(f"{PAGE}?q=nothing")
     assert "Rien ne correspond" in html
-    assert f'href="{PAGE}?view=board&amp;q=nothing"' in html
+    assert f'href="{PAGE}?view=board&amp;q=nothing#views"' in html
+
+
+def test_filters_stay_inside_an_inner_plan_and_the_graph_says_if_nothing_matches(visitor: Visitor) -> None:
+    inner = visitor.html(f"{PAGE}?under=gerivdb/FLUENCE%2320")
+    assert 'action="#views"' in inner
+    assert 'name="under" value="gerivdb/FLUENCE#20"' in inner
+    assert "Rien ne correspond" in visitor.html(f"{PAGE}?view=graph&q=nothing")
+
+
+def test_graph_leads_to_the_dashboard_and_its_file_to_github(visitor: Visitor) -> None:
+    link = 'href="/issues/gerivdb/WAZAA/31" data-node'
+    assert link in visitor.html(f"{PAGE}?view=graph")
+    assert 'href="/issues/' not in visitor.get(f"{PAGE}.svg").text
+
+
+@pytest.mark.slow
+def test_graph_lists_an_issue_with_a_missing_blocker_as_blocked() -> None:
+    harness = AgentHarness()
+    issue = harness.create_issue("anna", "WAZAA", "Cable", "Part of #29\n\nDepends on #999")
+    harness.settle()
+
+    graph = Visitor(harness).json(f"{PAGE}?view=graph")["graph"]
+
+    assert [*map(name, graph["blocked"]["rows"])] == [issue]
+    assert issue not in map(name, graph["others"]["rows"])
 
 
 def test_the_filter_offers_only_the_repositories_of_the_plan(visitor: Visitor) -> None:
@@ -136,7 +161,7 @@ def test_pagination_links_reach_items_truncated_from_the_tree_and_the_board(
         due, texts = [PAGE + start], []
         for address in due:
             texts.append(visitor.html(address))
-            cut = re.findall(r'(?:class="more"><a|rel="next") href="(/m.*?)"', texts[-1])
+            cut = re.findall(r'(?:class="more"><a|rel="next") href="(/m.*?)[#"]', texts[-1])
             due += {link.replace("&amp;", "&") for link in cut} - {*due}
         assert "Socket" not in texts[0]
         for title in ("Cable", "Socket", "Old idea", "Announce it"):
@@ -166,7 +191,7 @@ def test_every_plan_view_handles_cycles_duplicate_entries_and_empty_plans() -> N
     assert "in a cycle" in visitor.html("/masters/gerivdb/WAZAA/32")
     assert "has no work yet" in visitor.html("/masters/gerivdb/WAZAA/36?view=board")
     assert visitor.json(PAGE)["counts"]["open"]["own"] == 1, "two lines name one item"
-    assert "The bar counts the plan’s own entries." in visitor.html("/masters/gerivdb/WAZAA/32")
+    assert "open subtask" in visitor.html("/masters/gerivdb/WAZAA/32")
     harness.edit_body("anna", PLAN, "- [ ] Open\n- [ ] #31\n- [ ] #34, #35")
     for number in (31, 34, 35):
         harness.act_and_settle(acts.CloseIssue, "anna", f"WAZAA#{number}")
@@ -262,7 +287,7 @@ def test_open_sub_issue_of_a_dropped_item_counts_as_outside_the_plan_in_all_view
         == [team.get_item_id(part)]
     )
     assert plan.forecast.details == (
-        "Open items: 1.",
+        "Open tasks: 1.",
         "Blockers outside the plan: 1.",
         "2 items must be finished one after another.",
     )

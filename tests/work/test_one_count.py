@@ -231,7 +231,7 @@ def test_open_goal_is_open_work_for_the_bar_and_the_forecast(body: str) -> None:
     summary = Visitor(harness).json(PAGE)["summary"]
 
     assert (summary["done"], summary["total"], summary["also_open"]) == (1, 1, 1)
-    assert "Tasks without an issue: 1." in summary["forecast"]["details"]
+    assert "Open tasks that are not in the total: 1." in summary["forecast"]["details"]
 
 
 def test_plan_can_be_closed_in_no_view_until_the_pull_request_with_its_name_has_ended() -> None:
@@ -242,7 +242,7 @@ def test_plan_can_be_closed_in_no_view_until_the_pull_request_with_its_name_has_
     assert "1 of 1 done · 1 in progress · changed" in harness.read_rollup()
     assert "can be closed" not in harness.read_rollup() + ask(harness, "/ecos status") + Visitor(harness).html("/")
     assert not summary["can_be_closed"]
-    assert "Open items: 1." in summary["forecast"]["details"]
+    assert "Open tasks that are not in the total: 1." in summary["forecast"]["details"]
 
     harness.merge(pull)
 

@@ -31,7 +31,7 @@ def test_unmatched_checkbox_is_outside_the_total_and_keeps_plan_open_until_ticke
     assert expected.items() <= summary.items()
     assert summary["trend"][-1] == {"done": 1, "total": 1}
     assert expected.items() <= visitor.json("/review/gerivdb/WAZAA/29").items()
-    assert visitor.html(PAGE).count("<span>not counted</span>") == 2
+    assert visitor.html(PAGE).count("<span>not in the total</span>") == 2
 
     harness.edit_body("anna", PLAN, TEXT.replace("[ ] Add", "[x] Add"))
     assert "can be closed" in harness.read_rollup()

@@ -17,7 +17,7 @@ from bot.dashboard.graphs.drawing import (
 from bot.dashboard.paging import FirstRows
 from bot.dashboard.plan import PlanPresenter
 from bot.dashboard.plan_rows import WorkRow
-from bot.dashboard.plan_views.contents import PlanContents
+from bot.dashboard.plan_views.contents import PlanContents, PlanLine
 from bot.features.oversight.awareness.ranking import find_critical_path
 from bot.work.reasons import WorkStatus
 
@@ -39,6 +39,8 @@ class PlanGraph(Drawing[ItemNode]):
     """The number of items on that path."""
     left_out: int
     """The number of open dependencies that are not drawn."""
+    blocked: FirstRows[PlanLine]
+    """The blocked items that have no arrow, since their blocker is missing or hidden."""
     others: FirstRows[WorkRow]
     file: str
     board: str
@@ -63,7 +65,9 @@ def build_plan_graph(contents: PlanContents, query: dict[str, str]) -> PlanGraph
     drawn = collect_nodes(edges)
     waiting = collect_nodes(waits)
     items = (part for part in contents.listed_parts if isinstance(part, IssueId))
-    others = [item for item in items if item not in drawn and item not in waiting and passes(item)]
+    without_arrow = [item for item in items if item not in waiting and passes(item)]
+    blocked = [item for item in without_arrow if work.get_status(item) is WorkStatus.BLOCKED]
+    others = [item for item in without_arrow if item not in drawn and work.get_status(item) is not WorkStatus.BLOCKED]
     others.sort(key=lambda item: _STATUS_SEQUENCE[work.get_status(item)])
 
     def describe_node(item: IssueId, at: list[int]) -> ItemNode:
@@ -77,6 +81,10 @@ def build_plan_graph(contents: PlanContents, query: dict[str, str]) -> PlanGraph
         **draw_graph(edges, describe_node),
         "critical_path": len(path),
         "left_out": len(waits.keys() - edges.keys()),
+        "blocked": {
+            "rows": [*map(contents.describe_part, blocked[:MAX_LISTED_ROWS])],
+            "more": len(blocked[MAX_LISTED_ROWS:]),
+        },
         "others": {"rows": [*map(plan.build_row, others[:MAX_LISTED_ROWS])], "more": len(others[MAX_LISTED_ROWS:])},
         "file": f"{plan.path}.svg?{urlencode(link_query)}".removesuffix("?"),
         "board": f"{plan.path}?{urlencode({'view': 'board', **link_query})}",
@@ -84,7 +92,7 @@ def build_plan_graph(contents: PlanContents, query: dict[str, str]) -> PlanGraph
 
 
 def _collect_dependency_edges(plan: PlanPresenter, path: Sequence[IssueId]) -> tuple[Edges[IssueId], Edges[IssueId]]:
-    """Return the edges of the dependencies that hold work up, the critical path first, and those of the ones
+    """Return the edges of the dependencies that block work, the critical path first, and those of the ones
     that are done.
     """
     work = plan.audience.work

@@ -1,6 +1,7 @@
 """The status of all plans, or of one, over a period: what was finished, what is new or blocked, and what comes next."""
 
 from dataclasses import dataclass
+from datetime import UTC, datetime
 
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import Instant
@@ -40,7 +41,10 @@ async def show_status(viewer: Viewer, request: Request) -> StatusPage:
         raise NotFound
     period = request.query.get("since") or DEFAULT_PERIOD
     # An open page is refreshed whenever its data changes, so a period of hours moves only once a minute.
-    start = parse_period_start(period, Instant(request.parts.now() // MINUTE_MS * MINUTE_MS))
+    now = Instant(request.parts.now() // MINUTE_MS * MINUTE_MS)
+    start = parse_period_start(period, now)
+    if start is None:
+        start = _parse_time(period)
     if start is None:
         raise UserMistake(message("Give the period as a duration such as 7d, or as a date such as 2026-03-02."))
 
@@ -57,6 +61,15 @@ async def show_status(viewer: Viewer, request: Request) -> StatusPage:
         plans=described.plans,
         quiet=described.quiet,
     )
+
+
+def _parse_time(text: str) -> Instant | None:
+    """Parse a time such as ``2026-03-02T09:30:00Z``, with which a view of a plan's past links here."""
+    try:
+        moment = datetime.strptime(text, "%Y-%m-%dT%H:%M:%SZ").replace(tzinfo=UTC)
+    except ValueError:
+        return None
+    return Instant(max(0, 1000 * int(moment.timestamp())))
 
 
 PAGES = (

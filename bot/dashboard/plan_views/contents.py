@@ -5,17 +5,17 @@ the result.
 import re
 from copy import replace
 from functools import cache
-from typing import NamedTuple, TypedDict
+from typing import TypedDict
 
 from bot.basics.vocabulary import IssueId
 from bot.dashboard.filters import ItemFilters, normalize_for_search
 from bot.dashboard.plan import INDIRECT_LIST, PlanPresenter, describe_first_items
 from bot.dashboard.plan_rows import CountRow, FirstItems
 from bot.features.oversight.review.data import NamedItem
-from bot.record.fact import PlanEntry
 from bot.state.feature_tables.ci_runs import has_only_unstarted_failures, list_latest_failed_runs
 from bot.state.feature_tables.claims import ClaimStage
 from bot.state.feature_tables.taken import find_taken_reason
+from bot.work.breakdown import Place, PlanPart, PlanTask, get_part_status, list_counted_parts
 from bot.work.count import count_plan, list_open_entries_by_plan
 from bot.work.endings import is_dropped
 from bot.work.plan import PlanProgress, compute_progress, has_own_work_items, is_finished_plan, is_pull_request
@@ -25,20 +25,11 @@ from bot.work.texts import render_reason
 _ITEM_URL_PATTERN = re.compile(r"https://github\.com/[\w.-]+/([\w.-]+)/(?:issues|pull)/(\d+)(?![\d…])[\w#/-]*")
 
 
-class PlanTask(NamedTuple):
-    """An entry of a plan that stands for no issue or pull request."""
-
-    of: IssueId
-    """The plan that has the entry."""
-    entry: PlanEntry
-
-
-PlanPart = IssueId | PlanTask
-
-
 class _LinePlacement(TypedDict, total=False):
-    """What a view adds to a line: the board adds ``outside``, and the tree the rest."""
+    """What a view adds to a line: the board adds ``place`` and ``outside``, and the tree the rest."""
 
+    place: str
+    """The value of its ``Place`` in the plan's count."""
     outside: bool
     """Whether the plan only waits for it."""
     parts: list[PlanLine]
@@ -93,7 +84,9 @@ class PlanContents:
         """The parent of each contained item. If several items contain it, the parent is the one nearest to the plan."""
         self.outside_items = plan.list_items_with_status(INDIRECT_LIST)
         """The open items that the plan does not contain, but only waits for."""
-        self._open_items = {*plan.rollup.open}
+        open_items = dict.fromkeys((*plan.rollup.open, *plan.rollup.count.also_open_items))
+        self._open_items = open_items.keys()
+        self._counted_parts = {*list_counted_parts(plan.master, plan.rollup.count, work)}
         self._open_entries = list_open_entries_by_plan(plan.master, work)
         inner_plans = (item for item in self.parent if has_own_work_items(item, work) or self._open_entries.get(item))
         wholes = (plan.master, *inner_plans)
@@ -104,12 +97,14 @@ class PlanContents:
         """The parts of the plan and of each item that has work, in the order of its text. Parents come first."""
         self._task_texts: dict[PlanTask, str] = {}
         ended = (item for item in self.parent if not work.counts_as_open(item))
+        own_tasks = (part for part in self.parts[plan.master] if isinstance(part, PlanTask))
+        open_tasks = (part for part in plan.rollup.places if isinstance(part, PlanTask))
         self.listed_parts: list[PlanPart] = [
-            *plan.rollup.open,
+            *open_items,
             *sorted(ended, key=lambda item: (-plan.audience.get_state_change_time(item), item)),
-            *(part for part in self.parts[plan.master] if isinstance(part, PlanTask)),
+            *dict.fromkeys((*own_tasks, *open_tasks)),
         ]
-        """All contained and outside items, the open ones first, followed by the plan's own tasks."""
+        """All contained and outside items, the open ones first, followed by the tasks that have no issue."""
 
     def _list_direct_parts(self, whole: IssueId, whole_progress: PlanProgress) -> list[PlanPart]:
         """List the items and tasks directly under ``whole``.
@@ -122,15 +117,21 @@ class PlanContents:
         for piece in pieces:
             parts += [PlanTask(whole, piece.entry)] if piece.entry and not piece.items else piece.items
         parts += (item for item in self.work.find_child_work_items(whole) if item in self._open_items)
+        if whole == self.plan.master:
+            parts += (item for item in self.plan.rollup.count.also_open_items if self.parent[item] == whole)
         parts += (PlanTask(whole, task) for task in whole_progress.uncounted_tasks)
         parts += (PlanTask(whole, entry) for entry in self._open_entries.get(whole, ()))
         return [part for part in dict.fromkeys(parts) if part not in (whole, self.plan.master)]
 
     def get_status(self, part: PlanPart) -> WorkStatus | None:
-        """Return the status of ``part``. An open task has none, since nobody can work on it before it has an issue."""
-        if isinstance(part, PlanTask):
-            return WorkStatus.DONE if part.entry.ticked else None
-        return self.work.get_status(part)
+        return get_part_status(part, self.work)
+
+    def get_place(self, part: PlanPart) -> Place:
+        """Return where ``part``, which may have ended, stands in the plan's count."""
+        if part in self._counted_parts:
+            return Place.COUNTED
+        is_own_task = isinstance(part, PlanTask) and part.of == self.plan.master
+        return self.plan.rollup.places.get(part, Place.BESIDE if is_own_task else Place.NESTED)
 
     def matches_filters(self, part: PlanPart) -> bool:
         if not isinstance(part, PlanTask):
@@ -200,5 +201,8 @@ class PlanContents:
                 or (reason.taken and reason.taken.stage in (ClaimStage.STUCK, ClaimStage.MERGED))
             ):
                 audience = self.plan.audience
-                return str(render_reason(reason, audience.render_short_name, self.plan.language, audience.words))
+                name = audience.render_short_name
+                return str(
+                    render_reason(reason, name, self.plan.language, audience.words, in_thread=False, advises=False)
+                )
         return ""

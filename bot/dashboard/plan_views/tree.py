@@ -2,8 +2,9 @@
 
 from bot.basics.vocabulary import IssueId
 from bot.dashboard.paging import FirstRows
-from bot.dashboard.plan_views.contents import PlanContents, PlanLine, PlanPart, PlanTask
+from bot.dashboard.plan_views.contents import PlanContents, PlanLine
 from bot.features.oversight.review.data import NamedItem
+from bot.work.breakdown import PlanPart, PlanTask
 from bot.work.reasons import WorkStatus
 
 TOP_LINES_PER_PAGE = 100

@@ -5,6 +5,7 @@ is pure.
 import re
 from collections import Counter
 from collections.abc import Collection, Iterable
+from functools import cached_property
 from itertools import chain
 from typing import TypedDict
 
@@ -15,6 +16,7 @@ from bot.record.inbound import RunSnapshot
 from bot.record.link import Link
 from bot.state.feature_tables.ci_runs import list_latest_failed_runs, make_repository_item_id
 from bot.state.relation_limits import MAX_RELATIONS_PER_ISSUE
+from bot.work.breakdown import Place, PlanPart, place_open_work
 from bot.work.count import count_plan, list_open_goals_by_plan
 from bot.work.plan import compute_progress, find_remaining_items, list_unticked_tasks_by_plan
 from bot.work.ranking import group_by_status
@@ -86,6 +88,11 @@ class PlanSummary:
         self.awaited = direct_dependents | Counter({rank.item: rank.frees for rank in by_status.ready})
         """For each item, how many items wait for it."""
         self.waiting_suggestions = len(list_waiting_suggestions(item, work))
+
+    @cached_property
+    def places(self) -> dict[PlanPart, Place]:
+        """The place of each open item and task in the plan's count."""
+        return place_open_work(self.item, self.count, self._audience.work)
 
     @property
     def open(self) -> tuple[IssueId, ...]:
