@@ -17,6 +17,7 @@ from bot.dashboard.code_spans import render_code_spans
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import NotFound, Page, PageData
 from bot.dashboard.review.feedback.lines import index_lines, list_unplaced_feedback, place_feedback
+from bot.dashboard.review.feedback.unsent import BOX_PREFIX
 from bot.dashboard.review.long_texts import split_long_text
 from bot.dashboard.review.reasons import drop_quoted_reason, is_note, locate_places
 from bot.dashboard.translation import Translations
@@ -110,7 +111,7 @@ def get_template_environment(language: Language) -> Environment:
         index_lines=index_lines, place_feedback=place_feedback, list_unplaced_feedback=list_unplaced_feedback
     )
     environment.globals.update(locate_places=locate_places, split_long_text=split_long_text)
-    environment.globals.update(drop_quoted_reason=drop_quoted_reason)
+    environment.globals.update(drop_quoted_reason=drop_quoted_reason, BOX_PREFIX=BOX_PREFIX)
     environment.tests["note"] = is_note
     environment.globals.update(count_filled_cells=count_filled_cells)
     environment.globals.update(group_equal=group_equal, group_repeated=group_repeated)

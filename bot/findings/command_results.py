@@ -47,7 +47,7 @@ def word_test_limitation(commits: Sequence[JudgedCommit], language: Language) ->
 
 
 def split_checking_commands(commands: Sequence[str], commit: JudgedCommit) -> tuple[list[str], list[str]]:
-    """Return those test ``commands`` of ``commit`` that passed, and those that had only old failures.
+    """Return those test ``commands`` of ``commit`` that passed, and those in which only the base's failures remain.
 
     A command that has checked nothing is in neither list.
     """

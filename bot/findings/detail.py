@@ -6,7 +6,7 @@ from bot.basics.record import Record
 
 
 class ModelStatement(StrEnum):
-    """What a model states in a remark. The answers about a criterion have the values of ``CriterionStatus``."""
+    """What a model states in a detail. The answers about a criterion have the values of ``CriterionStatus``."""
 
     OBJECTION = "objection"
     MET = "met"
@@ -27,4 +27,4 @@ class FindingDetail(Record):
     name_count: int = 0
     """How many names there are in all, if that is known. Say how many of them are not shown."""
     statement: ModelStatement | None = None
-    """Set if the remark is a model's. A view with a mark for that shows the mark and a label in place of ``words``."""
+    """Set if the detail is a model's. A view with a mark for that shows the mark and a label in place of ``words``."""

@@ -28,7 +28,7 @@ from bot.text.templates import MessageTemplates
 
 TEXTS = MessageTemplates(__file__)
 MAX_NAMES_PER_DETAIL = 10
-"""The number of names that a text on GitHub shows of one remark."""
+"""The number of names that a text on GitHub shows of one detail."""
 SHORT_COMMIT_CHARS = 7
 _KINDS_WITH_FILES = (FindingKind.EARLIER_TESTS_FAIL, FindingKind.FEWER_TESTS, FindingKind.EARLIER_TESTS_UNKNOWN)
 _KINDS_WITHOUT_WORKING_COMMAND = (FindingKind.NO_TEST_COMMAND, FindingKind.HAD_NO_TEST, FindingKind.UNCHECKED_COMMANDS)
@@ -216,7 +216,8 @@ def _word_proof(
 def _word_changed_tests(check: EarlierTestsCheck, language: Language) -> Iterator[FindingDetail]:
     say = TEXTS[language]
     if check.failed_tests:
-        label = say.failed_before() if check.outcome is EarlierTestsOutcome.FAILED_BEFORE else say.failed_tests()
+        has_failed_before = check.outcome is EarlierTestsOutcome.FAILED_BEFORE
+        label = say.failed_before() if has_failed_before else say.failed_earlier_tests()
         yield FindingDetail(str(label), check.failed_tests)
     if check.lost_tests:
         yield FindingDetail(str(say.lost_tests()), check.lost_tests)
@@ -247,7 +248,7 @@ def _word_dissent(review: ModelReview, language: Language) -> Iterator[FindingDe
     if review.objection:
         yield FindingDetail(str(say.objection()), quote=review.objection, statement=ModelStatement.AGENT_REPLY)
     elif review.had_round and has_objections(review):
-        yield FindingDetail(str(say.had_round()))
+        yield FindingDetail(str(say.still_unfixed()))
 
 
 def word_answers(answers: Iterable[CriterionAnswer], language: Language) -> Iterator[FindingDetail]:

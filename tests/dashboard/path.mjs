@@ -85,7 +85,7 @@ try {
   await page.locator("tr.added:visible").filter({ hasText: "REQUEST_TOKENS = 4_000" }).first().locator("td").nth(1).click();
   await page.keyboard.type("Nobody asked for this. Keep the limit.");
   await look("remark");
-  await press("button", "Send 1 remark");
+  await press("button", "Send feedback (1)");
   await reloadUntil("back as they were");
   await reloadUntil("This can be merged");
   await look("mended");

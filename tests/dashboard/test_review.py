@@ -123,7 +123,7 @@ def test_review_shows_criteria_agent_summary_tests_diff_and_manual_commits(capsy
     printed = capsys.readouterr().out
     assert "Criterion: Rounds to cents\n" in printed
     assert "The agent says:\n      > I rounded" in printed
-    assert "but the earlier tests were not checked. What passed: `make test`\n" in printed
+    assert "but the earlier tests were not checked. These commands passed: `make test`\n" in printed
 
 
 def print_review(harness, capsys):

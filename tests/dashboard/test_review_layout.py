@@ -143,7 +143,7 @@ def test_failing_test_is_named_once_and_earlier_results_lose_their_green_mark():
     assert "✓ Tests passed" not in page.whole
     assert "2 acceptance criteria" in page.unfolded
     assert [words for words in ("Worth a look", "goes back to an agent") if words in page.whole] == []
-    assert "Not checked The last review holds" in page.unfolded
+    assert "Not checked The last review covers" in page.unfolded
 
 
 @pytest.mark.slow

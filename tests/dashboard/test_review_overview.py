@@ -211,7 +211,7 @@ def test_first_screen_names_the_pin_that_will_move_and_then_where_it_moved():
     night.do_next_issue((pins.SiblingCommit(library.repo, target, package, (library.number,)),))
     steps = read_first_screen(night).partition("What Merge will do")[2]
     assert "shop-api" in steps
-    assert "Updated versions" not in steps
+    assert "Updated pins" not in steps
 
     night.finish(acts.MergePull, API)
     night.comment_and_settle("anna", night.plan, "/ecos merge")

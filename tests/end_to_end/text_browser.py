@@ -55,7 +55,7 @@ class TextBrowser:
         targets = map(json.loads, self.find("//@data-remark[contains(., $name)]", path))
         target = next(target for target in targets if target["line"]["path"] == path)
         target["line"] |= {"number": number, "on_base": False, "code": code}
-        self.press("Send remarks", **{f"remark:{json.dumps(target)}": text})
+        self.press("Send feedback", **{f"remark:{json.dumps(target)}": text})
 
     def find(self, path, name=""):
         """Wait until the XPath ``path`` matches, and return its matches. It may use ``$name``."""

@@ -276,7 +276,7 @@ WALKS: dict[str, Iterable[str]] = {
     "review/diff_page.html::diff.scope": get_args(DiffScope),
     "review/issue.html:criteria:row.status": CriterionStatus,
     "review/pull.html:facts:wait.state": ("unknown", *_DEPENDENCY_STATES),
-    "review/remarks.html:entry:row.kind": list_literals(FeedbackRow, "kind"),
+    "review/feedback.html:entry:row.kind": list_literals(FeedbackRow, "kind"),
     "review/story.html:cause:request.reason": RepairReason,
     "review/verdict.html:statement_label:statement": ModelStatement,
     "signals.html:label:rule": (*AwarenessRuleId, *without(NeedKind, *NEED_GROUPS)),

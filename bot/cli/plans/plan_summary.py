@@ -80,7 +80,7 @@ class PlanSummary:
             show_markdown(replies.render_reply((self._message,), self._audience))
             show_review(self._review)
             return
-        rows += (("", "", "no issue yet", line) for line in self._review.lines_without_issue)
+        rows += (("", "", "not filed yet", line) for line in self._review.lines_without_issue)
         if rows:
             print_wrapped([""])
             show_table(("issue", "pull request", "state", "title"), rows)
@@ -145,10 +145,10 @@ class PlanSummary:
         return ((item.name, "", state, item.title) for item, state in states.items())
 
     def _describe_pulls(self) -> Iterator[str]:
-        """Yield what holds each pull request or changes with its merge, once for all that share it."""
+        """Yield what blocks each pull request or changes with its merge, once for all that share it."""
         audience = self._audience
         by_pull = self._explained.remarks | shorten_failing_stops(self._item, self._prediction, audience)
-        remarks = {name_item(pull, audience): words for pull, words in by_pull.items()}
+        obstacles = {name_item(pull, audience): words for pull, words in by_pull.items()}
         repeated = {
             name_item(halted.pull, audience)
             for halted in self._prediction.halted
@@ -156,7 +156,9 @@ class PlanSummary:
         }
         notes = {
             pull.item.name: tuple(
-                _describe_pull(pull, strip_github_markup(remarks.get(pull.item, "")), is_repeated=pull.item in repeated)
+                _describe_pull(
+                    pull, strip_github_markup(obstacles.get(pull.item, "")), is_repeated=pull.item in repeated
+                )
             )
             for pull in self._review.pull_requests
         }
@@ -173,17 +175,17 @@ def _repeats_request(halted: HaltedPull, state: State) -> bool:
     return found is not None and halted.is_stage_of(found[1])
 
 
-def _describe_pull(pull: PullReview, remark: str, *, is_repeated: bool) -> Iterator[str]:
+def _describe_pull(pull: PullReview, stop: str, *, is_repeated: bool) -> Iterator[str]:
     """Yield the lines about ``pull``, which are none if it simply merges.
 
-    ``remark`` says what would stop it. If that ``is_repeated``, the line about its last request says it.
+    ``stop`` says what would stop it. If that ``is_repeated``, the line about its last request says it.
     """
-    obstacle = remark or pull.left_out or ""
+    obstacle = stop or pull.left_out or ""
     is_requested = pull.merge and pull.merge.stage == MergeStage.WAITING
     if obstacle and not (is_requested or is_repeated):
         yield f"  It {obstacle}"
     if pull.stopped and pull.waits_for:
-        yield f"  It waits for {', '.join(f'{wait.item.name} ({wait.state})' for wait in pull.waits_for)}."
+        yield f"  It is blocked by {', '.join(f'{wait.item.name} ({wait.state})' for wait in pull.waits_for)}."
     if pull.unknown_dependencies:
         yield f"  ecos cannot read {pull.unknown_dependencies} of its dependencies."
     checks = pull.checks

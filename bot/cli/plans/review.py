@@ -100,7 +100,7 @@ def show_review(document: object) -> None:
 
 
 def describe_sections(review: Review, without: Collection[SectionKind], max_names: int | None = None) -> Iterator[str]:
-    """Yield the notices of ``review``, and its sections. A remark names at most ``max_names`` tests or files."""
+    """Yield the notices of ``review``, and its sections. A detail names at most ``max_names`` tests or files."""
     for row in review.reverts:
         yield f"\n{row.words}"
     for harm in review.harmed_branches:
@@ -248,7 +248,7 @@ def _describe_failed_check(check: FailedCheckRow) -> str:
 def _describe_pushed_commit(pushed: PushedCommitReview) -> Iterator[str]:
     """Yield the lines about one commit that an agent delivered: its hash, the agent's summary and the passed tests."""
     kind = "Repair" if pushed.repair else "Commit"
-    warning = " (the agent broke off)" if pushed.broke_off else ""
+    warning = " (the agent exited with an error)" if pushed.broke_off else ""
     if pushed.redone:
         warning += " (the issue was done again later)"
     yield f"    {kind} {pushed.commit[:SHORT_SHA_LENGTH]}{warning}"
@@ -271,5 +271,8 @@ def _describe_test_commands(pushed: PushedCommitReview) -> Iterator[str]:
 
 def _describe_test_conditions(tested: PassConditions) -> Iterator[str]:
     for sibling in tested.siblings:
-        role = f"in place of {sibling.stands_in_for}" if sibling.stands_in_for else "beside it"
-        yield f"      With {sibling.repository} at {sibling.commit[:SHORT_SHA_LENGTH]} {role}"
+        version = f"{sibling.repository} at {sibling.commit[:SHORT_SHA_LENGTH]}"
+        if sibling.stands_in_for:
+            yield f"      With {version} in place of {sibling.stands_in_for}"
+        else:
+            yield f"      With the checkout of {version}"

@@ -13,7 +13,7 @@ from bot.text.equal_diffs import group_equal
 
 
 def format_section(section: Section, max_names: int | None = None) -> Iterator[str]:
-    """Yield the lines of ``section``. A remark names at most ``max_names`` tests or files."""
+    """Yield the lines of ``section``. A detail names at most ``max_names`` tests or files."""
     yield f"\n{section.title}, {section.caption}:" if section.caption else f"\n{section.title}:"
     if section.note:
         yield f"  {section.note}"

@@ -39,10 +39,10 @@ from bot.record.proof import clean_record
 from bot.state.feature_tables.merge_tests import MERGE_TEST_REGISTRATIONS
 
 POLICY_POLL_ATTEMPTS = 50
-"""How often a form checks whether the bot has read the changed policy."""
+"""How often a form checks whether the bot has read the changed ``ecosystem.yml``."""
 POLICY_POLL_SECONDS = 0.2
-"""The pause between two checks of whether the bot has read the changed policy."""
-_NO_RIGHT_TEXT = message("To merge, you need write rights in the repository of each pull request.")
+"""The pause between two checks of whether the bot has read the changed ``ecosystem.yml``."""
+_NO_ACCESS_TEXT = message("To merge, you need write access to the repository of each pull request.")
 
 
 class MergePage(TypedDict):
@@ -153,7 +153,7 @@ async def _handle_merge_form(viewer: Viewer, request: Request) -> None:
     form = request.form
     calls = request.parts.calls
     if not (await viewer.role(item.repo)).is_at_least(Permission.WRITE):
-        raise Forbidden(_NO_RIGHT_TEXT)
+        raise Forbidden(_NO_ACCESS_TEXT)
     if form.get("do") == "cancel":
         await cancel_merge(calls, item, viewer.audience)
     elif form.get("do") == "turn-on":
@@ -185,7 +185,7 @@ def _parse_merge_form(item: str, form: Mapping[str, str]) -> RequestMerge:
 
 
 async def _enable_merging(viewer: Viewer, request: Request) -> None:
-    """Turn merging on in the policy file, and wait briefly until the bot has read the change."""
+    """Turn merging on in ``ecosystem.yml``, and wait briefly until the bot has read the change."""
     parts = request.parts
     if parts.policy_file is None or not _may_enable_merging(viewer, request):
         raise Forbidden(message("Only the person who runs ecos may turn merging on."))

@@ -1,4 +1,4 @@
-"""Fetches the commits, diffs and checks of pull requests from GitHub, and caches them. It checks no rights."""
+"""Fetches the commits, diffs and checks of pull requests from GitHub, and caches them. It checks no permissions."""
 
 import asyncio
 import sys

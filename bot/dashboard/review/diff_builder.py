@@ -27,7 +27,7 @@ MAX_HEADERS_PER_DIFF = 3
 
 
 class DiffBuilder:
-    """Builds the diffs of one response, which share its room for lines. It checks no rights."""
+    """Builds the diffs of one response, which share its room for lines. It checks no permissions."""
 
     def __init__(self, viewer: Viewer, request: Request, plan: IssueId) -> None:
         self.fetcher = request.parts.get_shared(DiffFetcher)

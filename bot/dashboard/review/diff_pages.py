@@ -10,7 +10,7 @@ from bot.dashboard.review.branches import DIFF_TIMEOUT_SECONDS, fill_commit_row
 from bot.dashboard.review.changes import MAX_FETCHED_PULLS, BranchChanges, DiffFetcher, FileChanges
 from bot.dashboard.review.diff_builder import DiffBuilder
 from bot.dashboard.review.diff_data import Diff
-from bot.dashboard.review.feedback.rows import Remarking
+from bot.dashboard.review.feedback.rows import PageFeedback
 from bot.dashboard.review.feedback.showing import describe_feedback
 from bot.dashboard.review.new_changes import fetch_new_changes
 from bot.dashboard.review.page import load_review, may_fetch_code
@@ -38,7 +38,7 @@ class _DiffPage:
     item: NamedItem
     """The item under review."""
     pull_requests: list[_PullDiff]
-    remarking: Remarking
+    remarking: PageFeedback
     is_one_file: bool = False
     gone: tuple[NamedItem, ...] = ()
     """The pull requests that the viewer saw in the review, and that have left it."""

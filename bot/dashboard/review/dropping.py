@@ -16,7 +16,7 @@ from bot.features.agents.runs.drops.texts import describe_effects
 from bot.features.oversight.review.data import NamedItem
 from bot.state.feature_tables.drops import DROPS
 
-_NO_RIGHT = message("To drop an issue, you need write rights in its repository.")
+_NO_ACCESS = message("To drop an issue, you need write access to its repository.")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -60,7 +60,7 @@ async def _show_drop(viewer: Viewer, request: Request) -> DropQuestion:
     issue = viewer.find_item(**request.path)
     path = request.query.get("review")
     review = find_item_by_path(viewer, path) if path else issue
-    sentences = [_NO_RIGHT]
+    sentences = [_NO_ACCESS]
     version = None
     if await viewer.has_permission(Permission.WRITE, issue.repo):
         effects = await _fetch_effects(issue, viewer, request)
@@ -80,7 +80,7 @@ async def handle_drop(viewer: Viewer, request: Request) -> FormNotice:
     issue = find_item_by_path(viewer, request.form.get("item", ""))
     review = find_item_by_path(viewer, request.form.get("review", ""))
     if not (await viewer.role(issue.repo)).is_at_least(Permission.WRITE):
-        raise Forbidden(_NO_RIGHT)
+        raise Forbidden(_NO_ACCESS)
     effects = await _fetch_effects(issue, viewer, request)
     version = _compute_version(_describe_effects(effects, viewer))
     if not effects.is_refused and version == request.form.get("version"):

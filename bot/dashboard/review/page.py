@@ -10,7 +10,7 @@ from bot.dashboard.page import BotParts, Page, Request, Viewer
 from bot.dashboard.questions import describe_open_question
 from bot.dashboard.review.branches import add_branches
 from bot.dashboard.review.changes import DiffFetcher
-from bot.dashboard.review.feedback.rows import Remarking
+from bot.dashboard.review.feedback.rows import PageFeedback
 from bot.dashboard.review.feedback.showing import describe_feedback
 from bot.dashboard.review.outlook import try_fetch_listing
 from bot.dashboard.review.overview import Overview, build_overview
@@ -53,7 +53,7 @@ from bot.state.feature_tables.repairs import get_right_to_ask
 class ReviewPage(Review):
     overview: Overview
     sections: list[Section]
-    remarking: Remarking
+    remarking: PageFeedback
     workflows: WaitingWorkflows
     known_heads: list[str]
     is_plan: bool

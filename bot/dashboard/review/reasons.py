@@ -19,7 +19,7 @@ def is_note(reason: PageData) -> bool:
 def drop_quoted_reason(summary: str, verdict: PageData) -> str:
     """Return an agent's ``summary`` without its reason for changed tests, if ``verdict`` quotes all of that."""
     reason, rest = split_off_changed_tests(summary)
-    quotes = (remark["quote"] for finding in verdict["reasons"] for remark in finding["details"])
+    quotes = (detail["quote"] for finding in verdict["reasons"] for detail in finding["details"])
     return rest if reason and reason in quotes else summary
 
 
@@ -28,8 +28,8 @@ def locate_places(row: PageData) -> dict[str, str]:
     subject = row["subjects"][0]
     repository_url = (subject["pull_request"] or subject["item"])["url"].rsplit("/", 2)[0]
     return {
-        remark["names"][-1]: build_place_url(f"{repository_url}/blob/{reason['commit']}", remark["names"][-1])
+        detail["names"][-1]: build_place_url(f"{repository_url}/blob/{reason['commit']}", detail["names"][-1])
         for reason in row["reasons"]
-        for remark in reason["details"]
-        if reason["commit"] and remark["statement"] and remark["names"] and _PLACE.fullmatch(remark["names"][-1])
+        for detail in reason["details"]
+        if reason["commit"] and detail["statement"] and detail["names"] and _PLACE.fullmatch(detail["names"][-1])
     }

@@ -1,4 +1,4 @@
-"""The page that says what a revert takes back, and the form that confirms it."""
+"""The page that says what a revert undoes, and the form that confirms it."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -16,7 +16,7 @@ from bot.work.plan import is_pull_request
 from bot.work.revert_states import find_revert_plan
 from bot.work.status import WorkModel
 
-_NO_RIGHT = message("To revert merged work, you need write rights in each of its repositories.")
+_NO_ACCESS = message("To revert merged work, you need write access to each of its repositories.")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -27,9 +27,9 @@ class RevertQuestion:
     version: str | None
     """Identifies the list that is shown. It is None if the revert is refused."""
     plans: list[NamedItem]
-    """The plans that are taking some of the work back already, or restoring it."""
+    """The plans that are reverting some of the work already, or restoring it."""
     pull_requests: list[NamedItem]
-    """The merged pull requests that are taken back."""
+    """The merged pull requests that are reverted."""
     reverts: list[NamedItem]
     """The merged reverts whose own revert restores the work."""
     back: str
@@ -63,7 +63,14 @@ async def _show_revert(viewer: Viewer, request: Request) -> RevertQuestion:
     back = _find_own_page(item, viewer)
     if not await viewer.has_permission(Permission.WRITE, item.repo):
         return RevertQuestion(
-            item=named, steps=[], sentences=[_NO_RIGHT], version=None, plans=[], pull_requests=[], reverts=[], back=back
+            item=named,
+            steps=[],
+            sentences=[_NO_ACCESS],
+            version=None,
+            plans=[],
+            pull_requests=[],
+            reverts=[],
+            back=back,
         )
     audience = viewer.audience
     language = audience.state.policy.language
@@ -85,15 +92,15 @@ async def handle_revert(viewer: Viewer, request: Request) -> FormNotice:
     assert viewer.user is not None
     item = find_item_by_path(viewer, request.form.get("item", ""))
     if not (await viewer.role(item.repo)).is_at_least(Permission.WRITE):
-        raise Forbidden(_NO_RIGHT)
+        raise Forbidden(_NO_ACCESS)
     listed = await _fetch_list(item, viewer, request)
     if listed.forbidden:
-        raise Forbidden(_NO_RIGHT)
+        raise Forbidden(_NO_ACCESS)
     if not listed.refusal and listed.digest == request.form.get("version"):
         await submit_for_decision(request.parts, RevertConfirmed(item, viewer.user, listed))
     elif not _is_underway(listed):  # Else this is the second half of a double click.
         raise PageOutdated
-    notice = message("ecos opens a plan that takes the work back. It appears here, for your review and merge.")
+    notice = message("ecos opens a plan that reverts the work. It appears here, for your review and merge.")
     return FormNotice(notice, "/")
 
 

@@ -1,4 +1,4 @@
-"""Keeps what a viewer notes while reviewing a plan, such as viewed files and unsent remarks.
+"""Keeps what a viewer notes while reviewing a plan, such as viewed files and unsent feedback.
 
 Notes decide nothing, so they are not in the log. Each is a small private file in the data folder.
 """

@@ -133,12 +133,12 @@ class StoryTeller:
         )
 
     async def _describe_reply(self, attempt: AgentAttempt, issue: IssueId, pull: IssueId) -> ReplyRow:
-        remarks = [trigger for trigger in attempt.triggers if trigger.reason in FEEDBACK_REASONS]
+        feedback = [trigger for trigger in attempt.triggers if trigger.reason in FEEDBACK_REASONS]
         state = self._viewer.audience.state
         pushed_commits = (pushed for pushed in PUSHED_COMMITS.of(state).get(issue, ()) if pushed.pull == pull)
         return ReplyRow(
             commits_before=sum(_find_repair_token(pushed, issue, state) <= attempt.token for pushed in pushed_commits),
-            remarks=self._add_comments(await self._describe_requests(remarks, pull), pull, attempt.token),
+            remarks=self._add_comments(await self._describe_requests(feedback, pull), pull, attempt.token),
             by=attempt.profile,
             text=self._read_words(attempt.reply),
         )

@@ -44,7 +44,7 @@ class RequestRow:
 
 @dataclass(frozen=True, kw_only=True)
 class ReplyRow:
-    """What an agent answered to remarks for which it changed nothing."""
+    """What an agent answered to feedback for which it changed nothing."""
 
     commits_before: int
     remarks: list[RequestRow]

@@ -48,7 +48,7 @@ async def handle_workflow_approval(viewer: Viewer, request: Request) -> FormNoti
     shown = find_shown_diffs(plan, request.form.get("versions", "").split(), viewer.audience.work)
     for repo in sorted({diff.issue.repo for diff in shown} or {plan.repo}):
         if not (await viewer.role(repo)).is_at_least(Permission.WRITE):
-            raise Forbidden(message("To approve these diffs, you need write rights in each of their repositories."))
+            raise Forbidden(message("To approve these diffs, you need write access to each of their repositories."))
     if not shown:
         raise PageOutdated
     await submit_for_decision(request.parts, WorkflowApprovalCalled(plan, viewer.user, shown))

@@ -26,7 +26,7 @@ def test_plan_command_prints_pull_request_review_after_merge_order(ecos, monkeyp
         "Not checked:\n"
         f"  {harness.issue} A part, in WAZAA#60\n"
         "    ecos has no record of how this work was tested. A person or an older runner may have pushed it.\n"
-        "      If its author has write rights, `ecos plan` with the pull request’s name has it tested while "
+        "      If its author has write access, `ecos plan` with the pull request’s name has it tested while "
         "`ecos up` or `ecos run` is running.\n\n"
         "Still missing:\n"
         f"  {later} A part: blocked (waits for {harness.issue})\n\n"

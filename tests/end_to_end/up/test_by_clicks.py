@@ -143,7 +143,7 @@ async def send_line_remarks(browser, laptop):
         ("line", "grams", "Weigh in kilos."),
         ("line", "colour", "Make it green."),
         ("audit", "review"),
-        ("button", "Send 2 remarks"),
+        ("button", "Send feedback (2)"),
         ("audit", "sent"),
     )
 

@@ -28,7 +28,7 @@ STEP = re.compile(
 )
 VARYING = (r"\b\d\d:\d\d(?::\d\d)?\b", r"127\.0\.0\.1:\d+", r"\b[0-9a-f]{6,40}\b", r"\b\d+(?:\.\d)? m?s\b")
 """Times of day, ports, hashes and durations: each matches any other of its kind."""
-NAMES_WITHOUT_SCRIPT = {"Send 1 remark": "Send remarks"}
+NAMES_WITHOUT_SCRIPT = {"Send feedback (1)": "Send feedback"}
 """The buttons that JavaScript renames while a person types."""
 
 

@@ -127,7 +127,7 @@ async def test_local_changes_since_the_approval_are_overwritten_only_after_that_
     assert ((await shared.clone_pull()) / HOOK).read_bytes() == NEW.encode()
     review = await shared.read_output("plan", PLAN)
     assert "The copy overwrites local changes." in review
-    assert f"It concerns: `{HOOK}`" in review
+    assert f"Affected: `{HOOK}`" in review
 
 
 async def test_deleted_file_is_named_and_stays_away_while_the_others_are_copied(shared):
@@ -155,7 +155,7 @@ async def test_file_that_was_deleted_since_the_approval_comes_back_only_after_th
     assert "was deleted or renamed here" in "".join(shared.lab.comments(ISSUE))
     await shared.say(ISSUE, "overwrite")
     assert await shared.run_copies() == ["pull-request"]
-    assert f"It concerns: `{HOOK}`" in await shared.read_output("plan", PLAN)
+    assert f"Affected: `{HOOK}`" in await shared.read_output("plan", PLAN)
 
 
 @pytest.mark.parametrize(

@@ -197,7 +197,7 @@ async def test_commit_that_a_collaborator_pushes_under_the_operators_address_tak
 
         assert await machine.run_once(f"test ! -e .env || exit 1; {WORK}", test, issue) == ["pull-request"]
         assert {*morning.kit.take_runs()} == {"without"}
-        assert "without the operator’s local files" in lab.pulls()[issue][0].body
+        assert "without the runner’s local files" in lab.pulls()[issue][0].body
 
 
 @pytest.mark.parametrize("has_others_commit", [False, True])

@@ -33,7 +33,7 @@ DESCRIPTION = render_pull_description(JOB, FIRST)
 def test_repair_replaces_the_summary_the_decisions_the_tests_and_the_objections(line_end):
     renewed = renew_description(REPAIR, FIXED, DESCRIPTION.replace("\n", line_end))
 
-    outdated = ("Only soup", "Leeks", "No cake", "this remains", "`old`", "opinion of commit aaaaaaa")
+    outdated = ("Only soup", "Leeks", "No cake", "Unfixed", "`old`", "opinion of commit aaaaaaa")
     assert [words for words in outdated if words in DESCRIPTION and words not in renewed] == [*outdated]
     assert all(words in renewed for words in ("> Soup and cake.", "`new`", "> - Plums.", "Closes #1"))
     assert renew_description(REPAIR, FIXED, renewed) == renewed
@@ -49,7 +49,7 @@ def test_mere_merge_of_the_base_keeps_the_summary_and_the_review():
 
 
 def test_description_has_an_objection_once():
-    assert DESCRIPTION.count("No cake.") == DESCRIPTION.count("this remains") == 1
+    assert DESCRIPTION.count("No cake.") == DESCRIPTION.count("Unfixed") == 1
 
 
 def test_decisions_go_with_a_repair_that_has_none_and_return_with_the_next():

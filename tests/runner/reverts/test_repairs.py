@@ -65,7 +65,7 @@ async def test_tests_that_the_work_added_go_without_a_warning(tmp_path):
         )
         review = await merged.plan.run_command("plan", REVERT_PLAN)
         assert review.count("nothing found") >= 2, review
-        assert "Tests: 1 passed, 0 skipped. Before: 2 passed, 0 skipped." in review
+        assert "Tests in this commit: 1 passed, 0 skipped. Before: 2 passed, 0 skipped." in review
         await merged.plan.push("api", {"notes.py": "MOVED = True\n"})
         assert not (await merged.plan.request_merge(REVERT_PLAN)).warnings
         await merged.finish_merge()
@@ -83,7 +83,7 @@ async def test_tests_that_come_back_with_the_work_are_not_counted_as_earlier_one
         assert await merged.run_reverts() == ["pull-request", "pull-request"]
 
         review = await merged.plan.run_command("plan", "shop/api#7")
-        assert "Tests: 2 passed, 0 skipped." in review
+        assert "Tests in this commit: 2 passed, 0 skipped." in review
         assert "Before: 2 passed" not in review
 
 

@@ -150,7 +150,7 @@ async def test_file_for_credentials_stays_out_and_the_review_of_the_repair_names
         assert await repository.plan.run_once() == ["pull-request"]
 
         review = " ".join((await repository.plan.run_command("plan", REVERT_PLAN)).split())
-        assert "Not taken back by this revert: `.env`" in review
+        assert "Not reverted: `.env`" in review
         assert ("The revert is incomplete." in review, "The agent made changes" in review) == (True, False)
 
 

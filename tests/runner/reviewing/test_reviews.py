@@ -55,7 +55,7 @@ async def test_mended_work_is_reviewed_again_and_published_without_a_second_roun
     body = get_pull(work.lab, ITEM).body
     assert "My second words" in body
     assert "My first words" in body  # It is the reason for changed tests.
-    assert "has had its round" in body
+    assert "one chance to fix" in body
     assert "ecos stop" in body
     assert not {"/ecos stop", "Closes #7", "Depends-On: shop/web#1"} & {*body.splitlines()}
     log = work.machine.parts.folder.get_issue_files(ITEM).log.read_text("utf-8")

@@ -1,1 +1,1 @@
-"""Collects a reviewer's remarks, sends them to the agents, and shows the comments from GitHub beside them."""
+"""Collects a reviewer's feedback, sends it to the agents, and shows the comments from GitHub beside it."""

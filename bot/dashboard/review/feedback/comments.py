@@ -69,14 +69,14 @@ class CommentFetcher:
             return
         ref = IssueRef(repository.snapshot.name, pull.number)
         reader = FeedbackReader(self._parts.calls.ports.github.send, repository.installation, ref, {})
-        operator = await act_as_operator(self._parts)
+        caller = await act_as_operator(self._parts)
         newest_first = [
             comment
             for comment in await reader.fetch_unresolved_line_comments()
-            if _has_words(comment, pull, state) or _find_posted_reply(comment, pull, operator)
+            if _has_words(comment, pull, state) or _find_posted_reply(comment, pull, caller)
         ]
         shown = sorted(newest_first[:MAX_COMMENTS_PER_PULL], key=lambda comment: comment.id)
-        rows = [await _describe_comment(comment, pull, ref, operator) for comment in shown]
+        rows = [await _describe_comment(comment, pull, ref, caller) for comment in shown]
         is_complete = "line_comments" not in reader.missing and len(shown) == len(newest_first)
         self._cache.pop(pull, None)
         with suppress(ValueError):  # larger than the whole cache
@@ -89,11 +89,11 @@ def _has_words(comment: LineComment, pull: IssueId, state: State) -> bool:
     return is_worth_reading(comment, pull, state) or (has_feedback and not is_by_ecos(comment, state))
 
 
-async def _describe_comment(comment: LineComment, pull: IssueId, ref: IssueRef, operator: Caller) -> FeedbackRow:
+async def _describe_comment(comment: LineComment, pull: IssueId, ref: IssueRef, caller: Caller) -> FeedbackRow:
     author = to_actor(comment.user, GHOST)
     body = comment.body or ""
-    passage = await operator.attribute_comment(pull, body, author, to_instant(comment.created_at))
-    by, words = _find_posted_reply(comment, pull, operator) or (author.login, body)
+    attributed = await caller.attribute_comment(pull, body, author, to_instant(comment.created_at))
+    by, words = _find_posted_reply(comment, pull, caller) or (author.login, body)
     text = reveal_hidden_characters(words).strip()
     if len(text) > MAX_ANSWER_LENGTH:
         text = f"{text[: MAX_ANSWER_LENGTH - 1]}…"
@@ -103,23 +103,23 @@ async def _describe_comment(comment: LineComment, pull: IssueId, ref: IssueRef, 
         remark=Feedback(f"{ref.repo}/{ref.number}", line=line, text=text, is_on_github=True),
         by=by,
         comment=comment.id,
-        url=f"{operator.ports.pages}/{ref.repo}/pull/{ref.number}#discussion_r{comment.id}",
+        url=f"{caller.ports.pages}/{ref.repo}/pull/{ref.number}#discussion_r{comment.id}",
         path=comment.path,
         current_number=comment.line,
         is_outdated=line is not None and comment.line is None,
-        may_pass_on=passage.origin == "maintainer" and is_by_person(body),
+        may_pass_on=attributed.origin == "maintainer" and is_by_person(body),
     )
 
 
-def _find_posted_reply(comment: LineComment, pull: IssueId, operator: Caller) -> tuple[str, str] | None:
+def _find_posted_reply(comment: LineComment, pull: IssueId, caller: Caller) -> tuple[str, str] | None:
     """Return the agent and its words, if ``comment`` is the one in which ecos has quoted its reply."""
-    state = operator.state
+    state = caller.state
     if not is_by_ecos(comment, state):
         return None
     lines = unescape_github_text(comment.body or "").splitlines()
     quoted = [word for line in lines if line.startswith(">") for word in line[1:].split()]
     for reply in list_standing_replies(pull, state):
-        words = operator.get_stored_text(reply.attempt.reply)
+        words = caller.get_stored_text(reply.attempt.reply)
         if words and words.split() == quoted:
             return reply.attempt.profile, words
     return None

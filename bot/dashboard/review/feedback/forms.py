@@ -20,7 +20,7 @@ async def _handle_send(viewer: Viewer, request: Request) -> FormNotice:
 
 
 async def _handle_save(viewer: Viewer, request: Request) -> str | FormPage:
-    """Save the boxes, and go where the pressed button says. A script gets the new list of remarks instead."""
+    """Save the boxes, and go where the pressed button says. A script gets the new list of feedback instead."""
     form = request.form
     unsent = await save_typed_feedback(viewer, request)
     if "in_background" in form:
@@ -34,13 +34,13 @@ async def _handle_save(viewer: Viewer, request: Request) -> str | FormPage:
 
 
 async def _pass_on_comment(unsent: UnsentFeedback, request: Request) -> None:
-    """Add the comment from GitHub that the form names to the unsent remarks, if its author has rights."""
+    """Add the comment from GitHub that the form names to the unsent feedback, if its author has triage access."""
     path, _, comment = request.form["pass_on"].partition(" ")
     pull = find_item_by_path(unsent.viewer, path)
-    remarking = await describe_feedback(unsent.viewer, request, unsent.plan, [pull])
-    row = next((row for row in remarking.rows if str(row.comment) == comment), None)
+    shown = await describe_feedback(unsent.viewer, request, unsent.plan, [pull])
+    row = next((row for row in shown.rows if str(row.comment) == comment), None)
     if row is None or not (row.may_pass_on or row.remark in unsent.load()):
-        raise Forbidden(message("This comment is resolved or sent already, or you or its author lack triage rights."))
+        raise Forbidden(message("This comment is resolved or sent already, or you or its author lack triage access."))
     unsent.change([(row.remark, row.remark)])
 
 

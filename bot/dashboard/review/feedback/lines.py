@@ -1,4 +1,4 @@
-"""Finds the rows of a diff at which remarks and comments stand. Templates call it with their plain data."""
+"""Finds the rows of a diff at which feedback and comments stand. Templates call it with their plain data."""
 
 from collections.abc import Iterable, Sequence
 

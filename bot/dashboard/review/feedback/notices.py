@@ -1,4 +1,4 @@
-"""Words the notice that tells a viewer what became of the remarks that they sent."""
+"""Words the notice that tells a viewer what became of the feedback that they sent."""
 
 from collections.abc import Sequence
 
@@ -11,20 +11,16 @@ from bot.features.oversight.review.issue_review import name_item
 from bot.record.message import Message
 from bot.work.stops import find_stopped_plan
 
-_SENT = message("Your remarks are sent. The agents get them with their next attempt.")
-_SOME_REFUSED = message("Not all remarks were sent. The others are still here, each with the reason.")
+_SENT = message("Feedback sent. An agent gets it with its next attempt.")
+_SOME_REFUSED = message("Some feedback was not sent. It is still here, with the reason.")
 _NOTICES: dict[type[Message], str] = {
-    PlanFeedbackAccepted: message("Your remarks are sent. This page will show what becomes of the one on the plan."),
-    FeedbackNoted: message(
-        "Your remarks are sent. An agent at work finishes first, and the next one gets its work and your remarks."
-    ),
-    RepairStopsMerge: message("The remarks that were sent stop the merge of their pull requests."),
+    PlanFeedbackAccepted: message("Feedback sent. This page will show what becomes of your feedback on the plan."),
+    FeedbackNoted: message("Feedback sent. When the running agent finishes, a new attempt continues with it."),
+    RepairStopsMerge: message("Feedback sent. It stops the merge of the pull requests that it is about."),
     RepairWaits: message(
-        "The remarks that were sent must wait: an issue has used up its time or money. Answer its question to go on."
+        "The sent feedback must wait: an issue has used up its time or money. Answer its question to continue."
     ),
-    PlanStillStopped: message(
-        "The remarks that were sent must wait: the plan is stopped. ecos release %(plan)s lets it go on."
-    ),
+    PlanStillStopped: message("The sent feedback must wait: the plan is stopped. To resume it: ecos release %(plan)s"),
 }
 
 

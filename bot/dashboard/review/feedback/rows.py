@@ -1,4 +1,4 @@
-"""Defines the remarks and comments that the pages of a review show."""
+"""Defines the feedback and comments that the pages of a review show."""
 
 from dataclasses import dataclass, field
 from typing import Literal
@@ -9,7 +9,7 @@ from bot.dashboard.review.feedback.unsent import Feedback
 @dataclass(frozen=True, slots=True, kw_only=True)
 class FeedbackRow:
     kind: Literal["unsent", "sent", "comment"]
-    """A sent remark waits for its repair, and a comment was written on GitHub."""
+    """Sent feedback waits for its repair, and a comment was written on GitHub."""
     remark: Feedback
     by: str = ""
     refusal: str = ""
@@ -26,16 +26,16 @@ class FeedbackRow:
 
 
 @dataclass(kw_only=True)
-class Remarking:
-    """The remarks of one page, and where its viewer may act. Items are named as ``OWNER/REPO/NUMBER``."""
+class PageFeedback:
+    """The feedback of one page, and where its viewer may act. Items are named as ``OWNER/REPO/NUMBER``."""
 
     review: str
     rows: list[FeedbackRow]
     open_pulls: list[str] = field(default_factory=list)
-    """The pull requests on which the viewer may make remarks."""
+    """The pull requests on which the viewer may give feedback."""
     unread_pulls: list[str] = field(default_factory=list)
     """The pull requests that may have more comments on GitHub."""
     takes_wish: bool = False
-    """Whether the viewer may make feedback for the whole plan."""
+    """Whether the viewer may give feedback on the whole plan."""
     picked_file: str = ""
     """The key of the file in which the viewer chooses a line without JavaScript."""

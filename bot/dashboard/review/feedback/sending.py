@@ -1,4 +1,4 @@
-"""Sends a viewer's remarks to their repairs, or to the planner. What is refused stays unsent, with the reason."""
+"""Sends a viewer's feedback to its repairs, or to the planner. What is refused stays unsent, with the reason."""
 
 import asyncio
 from collections import defaultdict
@@ -11,7 +11,7 @@ from bot.dashboard.page import BotParts
 from bot.dashboard.review.feedback.blame import find_issue_of_line
 from bot.dashboard.review.feedback.notices import describe_sending
 from bot.dashboard.review.feedback.showing import map_sent_feedback
-from bot.dashboard.review.feedback.unsent import NO_RIGHT, Feedback, UnsentFeedback
+from bot.dashboard.review.feedback.unsent import NO_ACCESS, Feedback, UnsentFeedback
 from bot.dashboard.review.rows import find_named_item
 from bot.dashboard.submitting import find_item_by_path, format_item_path, raise_if_refused, submit_for_decision
 from bot.dashboard.translation import message
@@ -34,14 +34,14 @@ from bot.work.plan_feedback import takes_plan_feedback
 from bot.work.stops import has_own_stop
 
 MAX_CHARS_PER_REPAIR = 16_000
-"""What the remarks of one repair may take of the agent's context, which leaves out entries when it is full."""
+"""What the feedback of one repair may take of the agent's context, which leaves out entries when it is full."""
 _DOUBLE_CLICK_MS = 60_000
 _ENTRY_CHARS = 300
 """What feedback takes there besides its text, path and code."""
 
-_NOTHING_TO_SEND = message("No remark is left to send.")
-_TOO_LONG = message("A remark may have 4,000 characters. Shorten it.")
-_TOO_MUCH = message("One repair cannot take more remarks. Send this one after that repair.")
+_NOTHING_TO_SEND = message("There is no feedback to send.")
+_TOO_LONG = message("This feedback is longer than 4,000 characters. Shorten it.")
+_TOO_MUCH = message("One repair cannot take more feedback. Send this after the repair.")
 _NO_PULL = message("Its pull request is closed or merged, or no agent can repair it.")
 _NO_ISSUE = message("Its issue is closed, dropped, or no longer in this pull request.")
 _NO_ANSWER = message("GitHub or a part of ecos does not answer. Try again in a minute.")
@@ -52,13 +52,13 @@ class _Batch:
     """What is sent to one pull request."""
 
     waiting: list[Feedback]
-    """The remarks that its repairs will have, also the earlier ones."""
+    """The feedback that its repairs will have, also the earlier."""
     request_keys: dict[Feedback, str]
     """The keys of the earlier ones."""
     renewed_keys: set[str] = field(default_factory=set)
     origins: list[Feedback] = field(default_factory=list)
-    """The unsent remarks that it stands for."""
-    remarks: list[SentFeedback] = field(default_factory=list)
+    """The unsent feedback that it stands for."""
+    feedback: list[SentFeedback] = field(default_factory=list)
     texts: list[Text] = field(default_factory=list)
 
     def renew_requests(self, feedback_items: list[Feedback]) -> None:
@@ -82,7 +82,7 @@ def build_sending_locks(parts: BotParts) -> defaultdict[UserId, asyncio.Lock]:
 
 
 class FeedbackSender:
-    """Sends the remarks of one review, once."""
+    """Sends the feedback of one review, once."""
 
     def __init__(self, unsent: UnsentFeedback) -> None:
         self._unsent = unsent
@@ -96,7 +96,7 @@ class FeedbackSender:
         self._answers: list[Message] = []
 
     async def send_feedback(self) -> str:
-        """Send all unsent remarks, and return the sentence that tells the viewer how that went."""
+        """Send all unsent feedback, and return the sentence that tells the viewer how that went."""
         feedback_items = self._unsent.load()
         if not feedback_items:
             return _NOTHING_TO_SEND
@@ -127,7 +127,7 @@ class FeedbackSender:
             raise UserMistake(_NO_PULL)
         pull = find_item_by_path(self._viewer, feedback.pull)
         if not (await self._viewer.role(pull.repo)).is_at_least(Permission.TRIAGE):
-            raise UserMistake(NO_RIGHT)
+            raise UserMistake(NO_ACCESS)
         issue = await self._find_joined_issue(feedback, pull, self._pulls[feedback.pull])
         line = replace(feedback.line, in_commit_diff=False) if feedback.line else None
         routed = Feedback(feedback.pull, issue, line, feedback.text)
@@ -138,14 +138,14 @@ class FeedbackSender:
             batch.renew_requests([routed])
             return
         batch.waiting.append(routed)
-        batch.remarks.append(self._build_sent_feedback(routed, pull, None if feedback.is_on_github else pull))
+        batch.feedback.append(self._build_sent_feedback(routed, pull, None if feedback.is_on_github else pull))
 
     async def _submit_plan_feedback(self, words: str) -> None:
         user = self._viewer.user
         assert user is not None
         plan = self._unsent.plan
         if not (await self._viewer.role(plan.repo)).is_at_least(Permission.TRIAGE):
-            raise UserMistake(NO_RIGHT)
+            raise UserMistake(NO_ACCESS)
         state = self._parts.state
         open_plan_feedback = (
             feedback
@@ -168,7 +168,7 @@ class FeedbackSender:
             self._answers.append(PlanStillStopped(plan))
 
     async def _find_joined_issue(self, feedback: Feedback, pull: IssueId, review: PullReview) -> str:
-        """Return the issue of a joint run whose repair gets ``feedback``, or an empty string for the whole ``pull``."""
+        """Return the issue of a shared run whose repair gets ``feedback``, or nothing for the whole ``pull``."""
         path = feedback.issue
         if feedback.line:
             if feedback.line.in_commit_diff and _is_removed(feedback.line.commit, self._parts.state):
@@ -215,9 +215,9 @@ class FeedbackSender:
 
     async def _submit_batch(self, pull: IssueId, batch: _Batch) -> None:
         assert self._viewer.user is not None
-        if not (batch.remarks or batch.renewed_keys):
+        if not (batch.feedback or batch.renewed_keys):
             return
-        inbound = FeedbackSubmitted(pull, self._viewer.user, tuple(batch.remarks), tuple(sorted(batch.renewed_keys)))
+        inbound = FeedbackSubmitted(pull, self._viewer.user, tuple(batch.feedback), tuple(sorted(batch.renewed_keys)))
         answers = await submit_for_decision(self._parts, inbound, *batch.texts)
         raise_if_refused(answers, pull, self._viewer)
         self._answers += answers

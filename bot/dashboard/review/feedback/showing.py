@@ -1,4 +1,4 @@
-"""Collects the remarks and comments for a page of a review, and the warnings for the page of a merge."""
+"""Collects the feedback and comments for a page of a review, and the warnings for the page of a merge."""
 
 import asyncio
 from collections.abc import Iterable, Sequence
@@ -11,7 +11,7 @@ from bot.basics.vocabulary import IssueId, Permission
 from bot.dashboard.page import BotParts, Request, Viewer
 from bot.dashboard.review.changes import MAX_FETCHED_PULLS
 from bot.dashboard.review.feedback.comments import CommentFetcher
-from bot.dashboard.review.feedback.rows import FeedbackRow, Remarking
+from bot.dashboard.review.feedback.rows import FeedbackRow, PageFeedback
 from bot.dashboard.review.feedback.unsent import Feedback, Line, UnsentFeedback
 from bot.dashboard.review.proofs import may_read_code
 from bot.dashboard.submitting import format_item_path
@@ -37,16 +37,14 @@ class UnsentCount:
     count: int
 
 
-async def describe_feedback(viewer: Viewer, request: Request, plan: IssueId, pulls: Sequence[IssueId]) -> Remarking:
-    """Return the data of ``remarks.html`` for a page that shows ``pulls`` in the review of ``plan``."""
+async def describe_feedback(viewer: Viewer, request: Request, plan: IssueId, pulls: Sequence[IssueId]) -> PageFeedback:
+    """Return the data of ``feedback.html`` for a page that shows ``pulls`` in the review of ``plan``."""
     state = viewer.audience.state
-    remarking = describe_unsent(UnsentFeedback(request.parts, viewer, plan))
-    remarking.picked_file = request.query.get("pick", "")
+    shown = describe_unsent(UnsentFeedback(request.parts, viewer, plan))
+    shown.picked_file = request.query.get("pick", "")
     if state.app and state.app.is_accountless_scan:  # Its pages ask GitHub nothing.
-        return remarking
-    remarking.takes_wish = takes_plan_feedback(plan, state) and await viewer.has_permission(
-        Permission.TRIAGE, plan.repo
-    )
+        return shown
+    shown.takes_wish = takes_plan_feedback(plan, state) and await viewer.has_permission(Permission.TRIAGE, plan.repo)
     readable = [pull for pull in pulls if await may_read_code(pull.repo, viewer)]
     fetcher = request.parts.get_shared(CommentFetcher)
     is_small = len(readable) <= MAX_FETCHED_PULLS
@@ -60,25 +58,25 @@ async def describe_feedback(viewer: Viewer, request: Request, plan: IssueId, pul
             get_right_to_ask(pull, state), pull.repo
         )
         if may_ask:
-            remarking.open_pulls.append(path)
-            remarking.rows += map_sent_feedback(pull, viewer, state).values()
+            shown.open_pulls.append(path)
+            shown.rows += map_sent_feedback(pull, viewer, state).values()
         comments = fetcher.get_comments(pull)
         if not comments.is_complete:
-            remarking.unread_pulls.append(path)
-        taken = {(row.remark.pull, row.remark.line, row.remark.text) for row in remarking.rows}
+            shown.unread_pulls.append(path)
+        taken = {(row.remark.pull, row.remark.line, row.remark.text) for row in shown.rows}
         for row in comments.rows:
             is_taken = (path, row.remark.line, row.remark.text) in taken
-            remarking.rows.append(replace(row, may_pass_on=row.may_pass_on and may_ask and not is_taken))
-    return remarking
+            shown.rows.append(replace(row, may_pass_on=row.may_pass_on and may_ask and not is_taken))
+    return shown
 
 
-def describe_unsent(unsent: UnsentFeedback) -> Remarking:
+def describe_unsent(unsent: UnsentFeedback) -> PageFeedback:
     rows = [FeedbackRow(kind="unsent", remark=feedback, refusal=refusal) for feedback, refusal in unsent.load().items()]
-    return Remarking(review=format_item_path(unsent.viewer, unsent.plan), rows=rows)
+    return PageFeedback(review=format_item_path(unsent.viewer, unsent.plan), rows=rows)
 
 
 def map_sent_feedback(pull: IssueId, viewer: Viewer, state: State) -> dict[str, FeedbackRow]:
-    """Return the remarks on ``pull`` that no repair has answered yet, by the keys of their requests."""
+    """Return the feedback on ``pull`` that no repair has answered yet, by the keys of its requests."""
     rows = {}
     words = viewer.audience.words
     for request in list_open_repair_requests(pull, state):
@@ -101,7 +99,7 @@ def map_sent_feedback(pull: IssueId, viewer: Viewer, state: State) -> dict[str, 
 
 
 def count_unsent_feedback(viewer: Viewer, parts: BotParts, items: Iterable[IssueId]) -> list[UnsentCount]:
-    """Count the viewer's unsent remarks in the reviews of ``items``, of their issues, and of the plans above."""
+    """Count the viewer's unsent feedback in the reviews of ``items``, of their issues, and of the plans above."""
     state = viewer.audience.state
     own = {related for item in items for related in (item, *list_issues_closed_by(item, state))}
     reviews = own.union(*map(viewer.audience.work.find_ancestors, own))

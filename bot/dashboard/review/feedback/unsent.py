@@ -1,4 +1,4 @@
-"""Keeps the remarks that a viewer has typed and not sent.
+"""Keeps the feedback that a viewer has typed and not sent.
 
 The name of each box holds the feedback that the page showed in it. So a form changes only what was edited on
 its own page: it undoes nothing that another tab did, and posting it twice does no harm.
@@ -21,7 +21,7 @@ from bot.dashboard.translation import message
 from bot.github.files.patch_lines import MAX_CODE_LENGTH, PatchLine
 
 MAX_UNSENT_FEEDBACK = 200
-NO_RIGHT = message("You need triage rights in each repository that this remark goes to.")
+NO_ACCESS = message("You need triage access to each repository that this feedback goes to.")
 BOX_PREFIX = "remark:"
 _PICKED_LINE_BOX = "line_remark"
 
@@ -44,7 +44,7 @@ class Line:
 
 @dataclass(frozen=True, slots=True)
 class Feedback:
-    """A remark on a line, an issue or a pull request. Without ``pull``, it is on the whole plan."""
+    """Feedback on a line, an issue or a pull request. Without ``pull``, it is on the whole plan."""
 
     pull: str = ""
     """The pull request, as ``OWNER/REPO/NUMBER``."""
@@ -63,24 +63,24 @@ class _Note:
 _NOTE_KIND = NoteKind(
     "remarks",
     _Note,
-    message("Too many open reviews have unsent remarks. Send or remove those of another review first."),
+    message("Too many open reviews have unsent feedback. Send or remove that of another review first."),
 )
 
 
 @dataclass(frozen=True)
 class UnsentFeedback:
-    """The unsent remarks of one viewer in the review of ``plan``. The methods raise Outage."""
+    """The unsent feedback of one viewer in the review of ``plan``. The methods raise Outage."""
 
     parts: BotParts
     viewer: Viewer
     plan: IssueId
 
     def load(self) -> dict[Feedback, str]:
-        """Return the remarks, oldest first, each with the reason why it was refused, if it was."""
+        """Return the feedback, oldest first, with the reason why it was refused, if it was."""
         return dict(self.parts.get_shared(NoteStore).load(_NOTE_KIND, self.viewer, self.plan).remarks)
 
-    def save(self, remarks: Mapping[Feedback, str]) -> None:
-        note = _Note(tuple(remarks.items()))
+    def save(self, refusals: Mapping[Feedback, str]) -> None:
+        note = _Note(tuple(refusals.items()))
         self.parts.get_shared(NoteStore).save(_NOTE_KIND, self.viewer, self.plan, note)
 
     def change(self, edits: Iterable[tuple[Feedback, Feedback]]) -> None:
@@ -94,7 +94,7 @@ class UnsentFeedback:
                 feedback_items.append(after)
         kept = {feedback: stored.get(feedback, "") for feedback in feedback_items if feedback.text}
         if len(kept) > MAX_UNSENT_FEEDBACK:
-            raise UserMistake(message("You have 200 unsent remarks. Send or remove some first."))
+            raise UserMistake(message("You have unsent feedback in 200 places. Send or remove some first."))
         self.save(kept)
 
 
@@ -114,7 +114,7 @@ async def _require_triage(viewer: Viewer, item: IssueId) -> None:
     """Raise Forbidden for a mere reader, whose notes would take the room of others."""
     with suppress(Outage):  # What is typed meanwhile must not be lost, and sending asks again.
         if not (await viewer.role(item.repo)).is_at_least(Permission.TRIAGE):
-            raise Forbidden(NO_RIGHT)
+            raise Forbidden(NO_ACCESS)
 
 
 def _list_edits(form: Mapping[str, str]) -> Iterator[tuple[Feedback, Feedback]]:

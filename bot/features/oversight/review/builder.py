@@ -123,7 +123,7 @@ def describe_review(
     unchanged = _describe_unconfirmed_issues(missing, audience)
     progress = compute_progress(plan, work)
     count = count_plan(plan, work)
-    # A remark on an issue may come from a terminal, and is not for the readers of the plan's thread.
+    # Feedback on an issue may come from a terminal, and is not for the readers of the plan's thread.
     with_details = () if audience.where else (*covered, *missing)
     return Review(
         item=name_item(plan, audience),
@@ -228,7 +228,7 @@ def describe_warnings(
 def _list_outside_dependents(
     warnings: Sequence[Finding], audience: Audience, language: Language
 ) -> list[OutsideDependents]:
-    """List the warnings about libraries' users again, each with the issues that a split could add."""
+    """List the warnings about libraries' dependents again, each with the issues that a split could add."""
     repositories = audience.state.repositories
     rows = []
     for warning in warnings:

@@ -76,7 +76,7 @@ def _describe_reply(
     return UnchangedAnswer(
         item=name_item(reply.issue, audience),
         pull_request=name_item(pull, audience),
-        # A remark may come from a terminal, or from a thread that has other readers.
+        # Feedback may come from a terminal, or from a thread that has other readers.
         remarks=[] if audience.where else list_answered_feedback(reply, pull, report, audience),
         agent_reply=strip_invisible_characters(read_text(reply.attempt.reply, audience)),
         command=format_sending_command(reply.issue if reply.issue.repo == pull.repo else pull, audience),

@@ -37,7 +37,7 @@ class NamedItem(Record):
 
 
 class RevertRow(Record):
-    """A notice that ``reverts`` take back or restore the merged ``pull_requests``, or have taken them back."""
+    """A notice that ``reverts`` undo or restore the merged ``pull_requests``, or have undone them."""
 
     state: RevertState
     words: str
@@ -53,7 +53,7 @@ class SiblingCommit(Record):
 
 
 class PassConditions(Record):
-    """The base and the siblings with which a commit passed its tests."""
+    """The base and the other checkouts with which a commit passed its tests."""
 
     base: str
     siblings: list[SiblingCommit]
@@ -219,7 +219,7 @@ class SendingStep(Record, kw_only=True):
 
 
 class UnansweredComment(Record, kw_only=True):
-    """A comment of a person with rights on ``item``, which no agent has worked on."""
+    """A comment of a person with triage access to ``item``, which no agent has worked on."""
 
     item: NamedItem
     url: str
@@ -260,7 +260,7 @@ class Conversation(Record, kw_only=True):
 
 @dataclass(kw_only=True)
 class OutsideDependents:
-    """What the merge of the library's pull request ``item`` does to the users that it leaves out."""
+    """What the merge of the library's pull request ``item`` does to the dependents that it leaves out."""
 
     item: NamedItem
     words: str

@@ -160,7 +160,7 @@ def _describe_pushed_commit(
 
 
 def describe_test_result(result: CommitResult | None, audience: Audience) -> PassConditions | None:
-    """Return the base and the siblings with which a commit passed its tests, or ``None`` if that is not known."""
+    """Return the base and other checkouts with which a commit passed its tests, or ``None`` if that is not known."""
     if result is None:
         return None
     repositories = audience.state.repositories

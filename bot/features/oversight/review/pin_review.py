@@ -18,7 +18,7 @@ from bot.text.markdown.strip import strip_markdown
 def describe_pins(
     pull: IssueId, listed: Sequence[IssueId], reader: PinReader, *, keeps_backticks: bool = False
 ) -> PinProgress | None:
-    """Say what must still happen to the pins of ``pull`` in a merge of ``listed``, or None if it needs no stand-in."""
+    """Say what must still happen to the pins of ``pull`` in a merge of ``listed``, or None if none must move."""
     audience = reader.audience
     head = find_head_commit(pull, audience.state)
     stage = find_pin_stage(pull, head, audience.state)
@@ -42,7 +42,7 @@ def describe_pins(
 
 
 def foresee_pins(pull: IssueId, listed: Sequence[IssueId], audience: Audience) -> RequestedPull:
-    """Return ``pull`` with its newest rehearsal, and with the choice of its waiting request, or else of a bare one."""
+    """Return ``pull`` with its newest test install, and the choice of its waiting request, or else of a bare one."""
     foreseen = foresee_requested_pulls(listed, audience)[listed.index(pull)]
     if merge := find_merge_request(pull, audience.state):
         _, requested = merge

@@ -170,7 +170,7 @@ async def _gather_prediction(asked: GatherRequest, asking: GatherSources) -> Gat
 async def _may_request_test(
     written: CommentWritten, item: IssueId, asked: GatherRequest, asking: GatherSources
 ) -> bool:
-    """Return whether a person with write rights has just asked about a pull request that a runner might test."""
+    """Return whether a person with write access has just asked about a pull request that a runner might test."""
     state = asked.state
     if not (state.items[item].is_open_pull and MERGE_TEST_REGISTRATIONS.of(state)):
         return False
@@ -349,7 +349,7 @@ def _render_merge_step(step: MergeStep, explained: ExplainedSequence, audience: 
             waits=Markdown(", ").join(waits),
             more=max(0, len(step.waits) - MAX_NAMES_PER_SENTENCE),
             unread=CHECK_TEXTS[audience.language].misread(count=step.unread) if step.unread else "",
-            remark=explained.remarks.get(step.item, ""),
+            note=explained.remarks.get(step.item, ""),
         )
     )
 

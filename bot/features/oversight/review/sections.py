@@ -33,7 +33,7 @@ class SectionKind(StrEnum):
     COPIES = "copies"
     DECISIONS = "decisions"
     ANSWERED = "answered"
-    WISHES = "wishes"
+    PLAN_FEEDBACK = "wishes"
     IMAGES = "images"
     NOTHING_FOUND = "nothing-found"
     NEEDED_NO_CHANGE = "needless"
@@ -90,7 +90,7 @@ class _Layout:
         yield build(SectionKind.COPIES, self._list_copies(), group=group_equal)
         yield build(SectionKind.DECISIONS, self._list_decisions())
         yield build(SectionKind.ANSWERED, self._list_answers(), Tone.WARN)
-        yield build(SectionKind.WISHES, self._list_plan_feedback())
+        yield build(SectionKind.PLAN_FEEDBACK, self._list_plan_feedback())
         yield build(SectionKind.IMAGES, self._list_images())
         yield build(SectionKind.NOTHING_FOUND, self._list_verdicts(Verdict.NOTHING_FOUND), Tone.GOOD, group_repeated)
         yield build(SectionKind.NEEDED_NO_CHANGE, self._list_needless_issues(), group=group_equal)
@@ -232,7 +232,7 @@ class _Layout:
                 quotes.append(
                     Quote(feedback.planner_reply, is_by_model=True, speaker=_to_words(self._say.the_planner()))
                 )
-            label = self._say.wish_by(login=feedback.by, is_operator=feedback.by == OPERATOR_LOGIN)
+            label = self._say.feedback_by(login=feedback.by, is_operator=feedback.by == OPERATOR_LOGIN)
             yield Row(label=_to_words(label), words=feedback.outcome, quotes=tuple(quotes))
 
     def _list_images(self) -> Iterator[Row]:

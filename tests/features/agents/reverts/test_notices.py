@@ -194,7 +194,7 @@ def test_merge_warns_of_work_that_builds_on_what_is_being_reverted():
 
     revert, (issue,) = harness.request_revert(FIRST)
     assert list_warned_pulls(harness, pulls) == [indirect, same_repository]
-    assert f"The merge of {revert} will take back {FIRST}." in harness.ask(ListMerge(indirect)).warnings[0].note
+    assert f"The merge of {revert} will revert {FIRST}." in harness.ask(ListMerge(indirect)).warnings[0].note
 
     harness.act_and_settle(acts.CloseIssue, "anna", issue, False)
     assert list_warned_pulls(harness, pulls) == []

@@ -327,7 +327,7 @@ def test_review_in_a_public_thread_says_what_became_of_a_wish_without_quoting_it
     world.tell("/ecos track")
 
     for text in (world.tell("/ecos plan"), world.list_roll_up_texts(world.plan)[-1]):
-        assert ("A wish of" in text, "Orsay" in text) == (True, False)
+        assert ("Feedback from" in text, "Orsay" in text) == (True, False)
 
 
 @pytest.mark.guard

@@ -74,8 +74,8 @@ def test_comment_outlasts_the_commit_of_another_issue_until_its_own_repair_repli
     harness.end(job, AgentAttemptEnding.REPLIED, reply="It does so already.")
     assert harness.list_unanswered() == []
     (warning,) = harness.ask(ListMerge(harness.plan)).warnings
-    assert "answered, unchanged" in warning.note
-    assert "answered, unchanged" in anna.html(harness.review_path)
+    assert "without changing the code" in warning.note
+    assert "without changing the code" in anna.html(harness.review_path)
     show_review(anna.json(harness.review_path))
     assert f"> {WORDS}\n    The agent says:\n    > It does so already." in capsys.readouterr().out
 

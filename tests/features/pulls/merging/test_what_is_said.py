@@ -176,4 +176,4 @@ def test_merge_list_says_that_a_manual_step_is_the_persons_own():
 
     [warning] = list_warnings(harness)
 
-    assert warning.startswith(f"gerivdb/{step} is a step for you.")
+    assert warning.startswith(f"gerivdb/{step} is a manual task.")

@@ -125,7 +125,7 @@ class _SectionRenderer:
             f"\n{self._say.sentence(words=row.advice)}" if row.advice else "",
         )
         text = "\n".join(filter(None, lines))
-        # A row without a head is its first remark, which has a bullet already.
+        # A row without a head is its first detail, which has a bullet already.
         return text if head else text.removeprefix("- ").replace("\n  ", "\n")
 
     def _render_quote(self, quote: Quote) -> str:

@@ -1,4 +1,4 @@
-"""Remarks in Chromium. The steps are in remarks.mjs."""
+"""Feedback in Chromium. The steps are in feedback.mjs."""
 
 import pytest
 
@@ -14,13 +14,13 @@ from tests.replica.harness import parse_issue_name
 
 
 @pytest.mark.long
-def test_remarks_from_two_tabs_with_and_without_a_script_are_each_sent_once(chromium):
+def test_feedback_from_two_tabs_with_and_without_a_script_is_sent_once(chromium):
     night = play_night([Work("Weigh", API, {"a.py": "grams = 1\ntotal = 2\n"})])
     pull = parse_issue_name(night.pulls[API])
     night.act(acts.Review("anna", pull.repo, pull.number, "Why 2?", True, path="a.py", line=2))
     night.end_checks()
 
-    assert browse_as(Visitor(night, "anna"), "remarks.mjs", chromium, night.path) == 0
+    assert browse_as(Visitor(night, "anna"), "feedback.mjs", chromium, night.path) == 0
     requests = get_repair_state(night.get_item_id(night.pulls[API]), night.state).requests
     words = [read_span(request.wish.words, night.history.get_text) for request in requests]
     assert words == ["By mouse, edited", "Just before a reload", "Without a script"]

@@ -1,19 +1,19 @@
-// Saves remarks while they are typed, and opens a box under a line. review/remarks/unsent.py explains the names of boxes.
+// Saves feedback while it is typed, and opens a box under a line. review/feedback/unsent.py explains the names of boxes.
 "use strict";
 
-if (document.getElementById("send-remarks")) {
+if (document.getElementById("send-feedback")) {
   const BOX_PREFIX = "remark:";
   const CODE_ROWS = "tr.added, tr.removed, tr.context";
   const MAX_CODE_LENGTH = 200;
   const SAVE_DELAY_MS = 400;
   const form = document.getElementById("review-form");
-  const status = document.getElementById("remarks-status");
-  const labels = document.getElementById("line-remark").dataset;
+  const status = document.getElementById("feedback-status");
+  const labels = document.getElementById("line-feedback-labels").dataset;
   let saving = Promise.resolve();
   let savesUnderWay = 0;
   let isLeaving = false;
   let timer;
-  document.documentElement.classList.add("saves-remarks");
+  document.documentElement.classList.add("saves-feedback");
 
   const listBoxes = () => [...form.querySelectorAll(`textarea[name^="${BOX_PREFIX}"]`)];
   const readSaved = (box) => JSON.parse(box.name.slice(BOX_PREFIX.length));
@@ -21,7 +21,7 @@ if (document.getElementById("send-remarks")) {
   const identify = ({ pull, issue, line, text }) =>
     JSON.stringify([pull || "", issue || "", line?.commit, line?.path, line?.number, line?.on_base, text]);
 
-  // Also updates the other boxes of the same remark.
+  // Also updates the other boxes of the same feedback.
   function markSaved(box, text) {
     const before = readSaved(box);
     const isTwin = (other) => other !== box && before.text && !isEdited(other) && identify(readSaved(other)) === identify(before);
@@ -29,17 +29,17 @@ if (document.getElementById("send-remarks")) {
     for (const same of [box, ...twins]) same.name = BOX_PREFIX + JSON.stringify({ ...readSaved(same), text, is_on_github: false });
     for (const twin of twins) {
       twin.value = text;
-      if (!text) twin.closest(".remark-entry")?.remove();
+      if (!text) twin.closest(".feedback-entry")?.remove();
     }
   }
 
   function showUnsent(html) {
     const page = new DOMParser().parseFromString(html, "text/html");
-    const { textContent, className } = page.getElementById("send-remarks");
-    Object.assign(document.getElementById("send-remarks"), { textContent, className });
-    const list = document.getElementById("unsent-remarks");
+    const { textContent, className } = page.getElementById("send-feedback");
+    Object.assign(document.getElementById("send-feedback"), { textContent, className });
+    const list = document.getElementById("unsent-feedback");
     const isInUse = list.contains(document.activeElement) || [...list.querySelectorAll("textarea")].some(isEdited);
-    if (!isInUse) list.replaceWith(page.getElementById("unsent-remarks"));
+    if (!isInUse) list.replaceWith(page.getElementById("unsent-feedback"));
   }
 
   async function postEdits() {
@@ -49,7 +49,7 @@ if (document.getElementById("send-remarks")) {
     try {
       // Browsers let only a small request outlive its page.
       const keepalive = String(body).length < 60_000;
-      const response = await fetch(document.getElementById("save-remarks").formAction, { method: "POST", body, keepalive });
+      const response = await fetch(document.getElementById("save-feedback").formAction, { method: "POST", body, keepalive });
       if (!response.ok) throw new Error(response.statusText);
       for (const [box, text] of edits) markSaved(box, text);
       showUnsent(await response.text());
@@ -73,19 +73,19 @@ if (document.getElementById("send-remarks")) {
   }
 
   function openBox(row) {
-    const file = row.closest(".diff").querySelector(".file-remarks");
+    const file = row.closest(".diff").querySelector(".file-feedback");
     if (!file) return;
-    const { pull, line } = JSON.parse(file.dataset.remark);
+    const { pull, line } = JSON.parse(file.dataset.feedback);
     line.on_base = row.matches(".removed");
     line.number = Number(row.cells[line.on_base ? 0 : 1].textContent);
     line.code = [...row.cells[2].textContent].slice(0, MAX_CODE_LENGTH).join("");
-    if (!row.nextElementSibling?.matches(".line-remarks")) {
-      row.after(Object.assign(document.createElement("tr"), { className: "line-remarks" }));
+    if (!row.nextElementSibling?.matches(".line-feedback")) {
+      row.after(Object.assign(document.createElement("tr"), { className: "line-feedback" }));
       addElement(row.nextElementSibling, "td", { colSpan: 3 });
     }
     const cell = row.nextElementSibling.cells[0];
     if (!cell.querySelector("textarea")) {
-      const entry = addElement(cell, "div", { className: "remark-entry remark-box" });
+      const entry = addElement(cell, "div", { className: "feedback-entry feedback-box" });
       const name = BOX_PREFIX + JSON.stringify({ pull, line, text: "", where: file.id });
       const label = `${labels.label}${line.path}:${line.number}`;
       addElement(entry, "textarea", { name, dir: "auto", ariaLabel: label, placeholder: label });
@@ -100,7 +100,7 @@ if (document.getElementById("send-remarks")) {
     element.focus();
   }
 
-  async function removeRemark(entry) {
+  async function removeFeedback(entry) {
     const box = entry.querySelector("textarea");
     box.value = "";
     await save();
@@ -119,7 +119,7 @@ if (document.getElementById("send-remarks")) {
   document.addEventListener("click", (event) => {
     const { target } = event;
     const link = target.closest("a.with-script");
-    if (target.matches("button[name=remove]")) removeRemark(target.closest(".remark-entry"));
+    if (target.matches("button[name=remove]")) removeFeedback(target.closest(".feedback-entry"));
     else if (target.matches("button[name=pick]")) focusElement([...target.closest(".diff").querySelectorAll(CODE_ROWS)].at(-1));
     else if (target.matches("td:not(:last-child)") && target.parentElement.matches(CODE_ROWS)) openBox(target.parentElement);
     else if (link && listBoxes().some(isEdited)) save().then(() => location.assign(link.href));

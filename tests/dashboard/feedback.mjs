@@ -1,4 +1,4 @@
-// Writes remarks with and without JavaScript, and sends them. SHOTS: a folder for pictures.
+// Writes feedback with and without JavaScript, and sends it. SHOTS: a folder for pictures.
 import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 
@@ -14,32 +14,32 @@ const takePicture = (tab, name) => process.env.SHOTS && tab.screenshot({ path: `
 await page.goto(address);
 await page.locator("tr.added td:nth-child(2)").first().click();
 await page.keyboard.type("By mouse");
-await findButton(page, "Send 1 remark").waitFor();
-await findButton(page, "Remark on a line").press("Enter");
+await findButton(page, "Send feedback (1)").waitFor();
+await findButton(page, "Give feedback on a line").press("Enter");
 await page.keyboard.press("Enter");
 await page.keyboard.type("Mistaken");
-await findButton(page, "Send 2 remarks").waitFor();
-await page.locator("#unsent-remarks").getByRole("button", { name: "Remove" }).last().click();
-await findButton(page, "Send 1 remark").waitFor();
-assert.equal(await page.locator(".line-remarks textarea").count(), 1);
+await findButton(page, "Send feedback (2)").waitFor();
+await page.locator("#unsent-feedback").getByRole("button", { name: "Remove" }).last().click();
+await findButton(page, "Send feedback (1)").waitFor();
+assert.equal(await page.locator(".line-feedback textarea").count(), 1);
 await page.getByRole("textbox", { name: "What should change" }).first().fill("Just before a reload");
 await page.reload();
 
 await plain.goto(address);
-await findButton(plain, "Remark on a line").click();
+await findButton(plain, "Give feedback on a line").click();
 await plain.getByRole("listbox").selectOption({ index: 1 });
 await plain.locator("[name=line_remark]").fill("Without a script");
 await takePicture(plain, "plain");
 await findButton(plain, /^Merge$/).click();
-await plain.getByText("You have 3 unsent remarks").waitFor();
+await plain.getByText("unsent feedback in 3").waitFor();
 
-await page.locator(".line-remarks textarea").first().fill("By mouse, edited");
-await findButton(page, "Send 3 remarks").waitFor();
+await page.locator(".line-feedback textarea").first().fill("By mouse, edited");
+await findButton(page, "Send feedback (3)").waitFor();
 await page.evaluate(require("axe-core").source);
 const { violations } = await page.evaluate(() => axe.run("#review-form"));
 await takePicture(page, "remarks");
 assert.deepEqual(violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`), []);
-await findButton(page, "Send 3 remarks").dblclick();
+await findButton(page, "Send feedback (3)").dblclick();
 await page.getByText("Sent, waits for the repair").first().waitFor();
 await findButton(page, "Drop").click();
 await page.getByText("will be closed as not planned").waitFor();

@@ -32,7 +32,7 @@ pytestmark = pytest.mark.slow
 
 SEND = "/actions/remarks"
 SAVE = "/actions/save-remarks"
-PLAN = "for the whole plan"
+PLAN = "on the whole plan"
 WORKS = [
     Work("Weigh", API, {"a.py": "grams = 1\nold = 2\n"}),
     Work("Sum", API, {"a.py": "total = 0\ngrams = 1\n"}),
@@ -63,7 +63,7 @@ class Tab:
     def press(self, route=SAVE, **button):
         self.load(self.visitor.post(route, **self.form, **button).headers["location"])
 
-    def remark_on_line(self, file_index, line, text):
+    def write_on_line(self, file_index, line, text):
         self.press(pick=self.list_values("pick")[file_index])
         value = re.search(f'<option value="([^"]*)"[ a-z]*>{re.escape(line)}<', self.html)[1]
         self.form |= {"line": unescape(value), "line_remark": text}
@@ -100,10 +100,10 @@ def count_requests(harness):
 
 
 @pytest.mark.long
-def test_story_shows_the_remark_that_is_being_repaired_with_its_line():
+def test_story_shows_the_feedback_that_is_being_repaired_with_its_line():
     night = play_night(WORKS[:1])
     tab = Tab(night)
-    tab.remark_on_line(0, "1 + grams = 1", "Use kilos")
+    tab.write_on_line(0, "1 + grams = 1", "Use kilos")
     tab.press(SEND)
     night.settle()
     night.job()
@@ -113,13 +113,13 @@ def test_story_shows_the_remark_that_is_being_repaired_with_its_line():
     assert (request["by"], request["place"], request["text"]) == ("anna", "a.py:1", "Use kilos")
 
 
-def test_remarks_sent_by_a_double_click_make_one_repair_for_each_issue_and_one_comment_each(night):
+def test_feedback_sent_by_a_double_click_makes_one_repair_for_each_issue_and_one_comment_each(night):
     tab = Tab(night)
     tab.type(night.issues[0], "Explain\r\nwhy")
-    tab.remark_on_line(2, "2 + grams = 1", "Kilograms")  # In the whole diff.
-    tab.remark_on_line(1, "2 - old = 2", "Keep")
-    assert "Send 3 remarks" in tab.html
-    assert re.search(r'class="line-remarks">((?!</tr>).)*Kilograms', tab.html, re.DOTALL)
+    tab.write_on_line(2, "2 + grams = 1", "Kilograms")  # In the whole diff.
+    tab.write_on_line(1, "2 - old = 2", "Keep")
+    assert "Send feedback (3)" in tab.html
+    assert re.search(r'class="line-feedback">((?!</tr>).)*Kilograms', tab.html, re.DOTALL)
     tab.type(PLAN, "Types")
 
     async def click_twice():
@@ -151,7 +151,7 @@ def test_two_tabs_keep_each_others_edits_and_the_merge_page_warns_of_them(night)
     first.type(night.issues[0], "One")
     first.press()
     second = Tab(night)
-    first.type("Remark on", "One, edited")
+    first.type("Feedback on", "One, edited")
     first.press()
     second.type(PLAN, "Two")
     second.press("/actions/viewed", viewed=second.list_values("viewed")[0])
@@ -159,17 +159,17 @@ def test_two_tabs_keep_each_others_edits_and_the_merge_page_warns_of_them(night)
     assert Tab(night, "tom").list_unsent() == {}
     for address in first.list_values("go"):
         if address.startswith("/merge/"):
-            assert "You have 2 unsent remarks" in first.visitor.html(address)
+            assert "unsent feedback in 2" in first.visitor.html(address)
 
     first.press(remove=first.list_values("remove")[0])
     assert [*first.list_unsent()] == ["Two"]
-    first.type("Remark on", "")
+    first.type("Feedback on", "")
     first.press()
     assert first.list_unsent() == {}
 
 
 @pytest.mark.long
-def test_remark_sent_during_a_repair_gets_the_next_one(night):
+def test_feedback_sent_during_a_repair_gets_the_next_one(night):
     tab = Tab(night)
     tab.type(night.issues[2], "Bars")
     tab.press(SEND)
@@ -182,7 +182,7 @@ def test_remark_sent_during_a_repair_gets_the_next_one(night):
 
 
 @pytest.mark.long
-def test_refused_remarks_stay_with_their_reason_and_all_others_reach_the_agent(night):
+def test_refused_feedback_stays_with_its_reason_and_the_rest_reaches_the_agent(night):
     tab = Tab(night)
     for number in range(55):
         tab.type(night.issues[0], f"Point {number:02}")
@@ -226,7 +226,7 @@ def test_only_the_own_origin_with_rights_sends_or_drops(night):
     night.act(acts.SetRole("anna", parse_issue_name(night.pulls[API]).repo, "tom", Permission.READ))
     night.wait(600_000)
     tom.press(SEND)
-    assert all("You need triage rights" in tom.list_unsent()[text] for text in ("Mine", "Ours"))
+    assert all("triage access" in tom.list_unsent()[text] for text in ("Mine", "Ours"))
     assert anna.post("/actions/drop", **drop | {"version": "older"}).status_code == 400
     assert (count_requests(night), len(DROPS.of(night.state))) == (0, 0)
 
@@ -248,7 +248,7 @@ def test_comments_from_github_are_shown_and_only_those_with_rights_are_passed_on
     night.act(acts.Push("anna", pull.repo, pull.number, {"a.py": "\n\ngrams = 1\n"}))
     night.settle()
     tab = Tab(night, "tom")
-    assert re.search(r'grams[^\n]*\n<tr class="line-remarks">((?!</tr>).)*Never negative', tab.html, re.DOTALL)
+    assert re.search(r'grams[^\n]*\n<tr class="line-feedback">((?!</tr>).)*Never negative', tab.html, re.DOTALL)
     assert ">outdated<" in tab.html
     assert "&lt;i&gt;Mine" in tab.html
     (offered,) = set(tab.list_values("pass_on"))
@@ -275,7 +275,7 @@ def test_comment_that_was_passed_on_to_one_issue_does_not_reach_the_agent_of_ano
     assert repairs == {"Weigh": ["Never negative"], "Sum": ["Explain"]}
 
 
-def test_remark_posted_with_the_users_token_stays_text_and_is_not_read_back_as_theirs():
+def test_feedback_posted_with_the_users_token_stays_text_and_is_not_read_back_as_theirs():
     store = build_seeded_store()
     tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
     shift = PolledShift(
@@ -287,8 +287,8 @@ def test_remark_posted_with_the_users_token_stays_text_and_is_not_read_back_as_t
     shift.deliver()
     shift.do(acts.Push("anna", WAZAA, NUMBER, {name: "kept\n"}))
     tab = Tab(shift, path=f"/review/gerivdb/WAZAA/{NUMBER}")
-    tab.remark_on_line(0, "1 - gone", "/ecos repair\n\n/ecos merge\n</textarea><img> @tom")
-    tab.remark_on_line(0, "1   kept", "Why?")
+    tab.write_on_line(0, "1 - gone", "/ecos repair\n\n/ecos merge\n</textarea><img> @tom")
+    tab.write_on_line(0, "1   kept", "Why?")
     assert "<img" not in tab.html
     tab.press(SEND)
     shift.wait(300_000)
@@ -325,7 +325,7 @@ def test_sending_after_a_stop_starts_the_repair_again(night, letter, unsent_coun
 
 @pytest.mark.long
 @pytest.mark.parametrize("author", ["person", "whole repair"])
-def test_remark_on_a_line_that_no_issue_wrote_is_for_the_whole_pull_request(author):
+def test_feedback_on_a_line_that_no_issue_wrote_is_for_the_whole_pull_request(author):
     night = play_night([WORKS[0], Work("Sum", API, {"0.py": "total = 0\n"})])
     pull = parse_issue_name(night.pulls[API])
     files = {"a.py": "grams = 1\nold = 2\nlate = 3\n"}
@@ -340,8 +340,8 @@ def test_remark_on_a_line_that_no_issue_wrote_is_for_the_whole_pull_request(auth
         night.end(job, AgentAttemptEnding.PULL_REQUEST, pull_request=pull.number, delivered=pushed)
     night.settle()
     tab = Tab(night)
-    tab.remark_on_line(1, "3 + late = 3", "Why?")
-    tab.remark_on_line(1, "2 + old = 2", "Rename")
+    tab.write_on_line(1, "3 + late = 3", "Why?")
+    tab.write_on_line(1, "2 + old = 2", "Rename")
     tab.press(SEND)
 
     requests = REPAIRS.of(night.state)[night.get_item_id(night.pulls[API])].requests
@@ -350,17 +350,17 @@ def test_remark_on_a_line_that_no_issue_wrote_is_for_the_whole_pull_request(auth
 
 def list_line_numbers(tab, text):
     """List the new numbers of the lines under which ``text`` stands."""
-    row = r'<td>([0-9]+)</td><td>[^0-9][^\n]*\n<tr class="line-remarks">(?:(?!</tr>).)*'
+    row = r'<td>([0-9]+)</td><td>[^0-9][^\n]*\n<tr class="line-feedback">(?:(?!</tr>).)*'
     return [*map(int, re.findall(row + text, tab.html, re.DOTALL))]
 
 
 @pytest.mark.long
-def test_remark_is_not_shown_at_another_line_with_the_same_text():
+def test_feedback_is_not_shown_at_another_line_with_the_same_text():
     start = "return None\n" + "".join(f"step_{number}\n" for number in range(10))
     files = ({"a.py": start}, {"a.py": f"{start}return None\n"})
     night = play_night([Work("Weigh", API, files[0]), Work("Sum", API, files[1])])
     tab = Tab(night)
-    tab.remark_on_line(0, "1 + return None", "Raise")
+    tab.write_on_line(0, "1 + return None", "Raise")
     assert list_line_numbers(tab, "Raise") == [1, 1]
 
 
@@ -376,7 +376,7 @@ def test_comment_follows_its_shifted_line_although_that_has_a_twin():
 
 
 @pytest.mark.long
-def test_remark_on_the_plan_waits_for_an_unbegun_issue_and_its_notice_names_the_stopped_plan():
+def test_feedback_on_the_plan_waits_for_an_unbegun_issue_and_its_notice_names_the_stopped_plan():
     night = NightHarness([WORKS[0], WORKS[2]])
     night.do_next_issue()
     night.run_terminal_command("stop", f"gerivdb/{night.plan}")
@@ -391,7 +391,7 @@ def test_remark_on_the_plan_waits_for_an_unbegun_issue_and_its_notice_names_the_
 
 
 @pytest.mark.long
-def test_full_store_gives_up_only_the_remarks_of_closed_reviews(night, tmp_path, monkeypatch):
+def test_full_store_gives_up_only_the_feedback_of_closed_reviews(night, tmp_path, monkeypatch):
     monkeypatch.setattr(notes, "MAX_NOTES", 1)
     parts = replace(build_dashboard_parts(night), data_dir=tmp_path)
     dashboard = Dashboard(SETTINGS, parts, b"key")
@@ -423,10 +423,10 @@ def test_cache_of_comments_is_limited_by_their_size(night, monkeypatch):
     assert len(remarking["rows"]) == len(remarking["unread_pulls"]) == 1
 
 
-def test_reply_to_a_remark_on_a_line_stands_at_that_line():
+def test_reply_to_feedback_on_a_line_stands_at_that_line():
     night = play_night(WORKS[:1])
     tab = Tab(night)
-    tab.remark_on_line(0, "1 + grams = 1", "Why grams?")
+    tab.write_on_line(0, "1 + grams = 1", "Why grams?")
     tab.press(SEND)
     night.settle()
     night.end(night.job(), AgentAttemptEnding.REPLIED, reply="The scale (#2) gives them.\n\n- Always.")
@@ -438,7 +438,7 @@ def test_reply_to_a_remark_on_a_line_stands_at_that_line():
 
 
 @pytest.mark.parametrize(("role", "has_form"), [(Permission.WRITE, True), (Permission.TRIAGE, False)])
-def test_pull_request_of_a_person_takes_remarks_only_with_write_rights(role, has_form):
+def test_pull_request_of_a_person_takes_feedback_only_with_write_rights(role, has_form):
     desk = Desk(by="anna")
     desk.set_role(role)
     name = f"gerivdb/{PULL.replace('#', '/')}"
@@ -451,11 +451,11 @@ def test_pull_request_of_a_person_takes_remarks_only_with_write_rights(role, has
         assert "Use kilos" in str(desk.call("terminal", Context(desk.job().item))["reviews"])
 
 
-def test_review_of_a_persons_pull_request_shows_its_repair_and_takes_a_remark_on_a_line():
+def test_review_of_a_persons_pull_request_shows_its_repair_and_takes_feedback_on_a_line():
     desk = Desk()
     desk.push_repair()
     tab = Tab(desk, "tom", f"/review/gerivdb/{PULL.replace('#', '/')}")
     assert "Mended it." in tab.html
-    tab.remark_on_line(0, "1 + 1", "Use kilos")
+    tab.write_on_line(0, "1 + 1", "Use kilos")
     tab.press(SEND)
     assert desk.job().is_persons_pull
