@@ -11,6 +11,7 @@ from bot.basics.errors import Outage, UserMistake
 from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, Permission, TextId
 from bot.dashboard.drafts import forms as draft_forms
+from bot.dashboard.issue.link_forms import LINK_FORMS
 from bot.dashboard.page import BotParts, Forbidden, FormNotice, FormPage, NotFound, Request, Viewer
 from bot.dashboard.plan_closing import handle_plan_closing
 from bot.dashboard.review.dropping import handle_drop
@@ -293,6 +294,7 @@ FORM_HANDLERS: dict[str, Callable[[Viewer, Request], Awaitable[str | FormNotice 
     "/actions/close-plan": handle_plan_closing,
     "/actions/confirm-suggestions": partial(handle_suggestions, command="confirm"),
     "/actions/reject-suggestion": partial(handle_suggestions, command="unlink"),
+    **LINK_FORMS,
     "/actions/split": _handle_split,
     "/actions/split-file": _handle_split_file,
     TYPED_PLAN_ROUTE: handle_typed_plan,

@@ -57,6 +57,9 @@ class SearchTerm:
     names: frozenset[IssueId]
     repos: frozenset[RepoId]
 
+    def matches(self, item: IssueId, normalized_title: str) -> bool:
+        return self.word in normalized_title or item in self.names or item.repo in self.repos
+
 
 @dataclass(frozen=True, slots=True)
 class ItemFilters:
@@ -162,7 +165,7 @@ class ItemFilters:
 
         def matches_all_terms(item: IssueId) -> bool:
             title = normalize_for_search(audience.get_title_text(item) or "")
-            return all(term.word in title or item in term.names or item.repo in term.repos for term in terms)
+            return all(term.matches(item, title) for term in terms)
 
         return lambda item: (
             item.repo in repos
@@ -191,6 +194,16 @@ def parse_item_reference(word: str, state: State) -> frozenset[IssueId]:
     if (match := _ITEM_NUMBER_PATTERN.fullmatch(word) or _ITEM_URL_PATTERN.fullmatch(word)) is None:
         return frozenset()
     return frozenset(IssueId(repo, int(match[2])) for repo in _find_repositories_by_name(match[1] or "", state))
+
+
+def find_named_item(word: str, here: IssueId, state: State) -> IssueId | None:
+    """Return the item that ``word`` names in the thread of ``here``, where a bare number is in the same repository."""
+    named = parse_item_reference(word, state)
+    if word.removeprefix("#").isdecimal():
+        named = frozenset(item for item in named if item.repo == here.repo)
+    owner = state.repositories[here.repo].snapshot.owner
+    known = sorted(item for item in named if item in state.items)
+    return min(known, key=lambda item: state.repositories[item.repo].snapshot.owner != owner, default=None)
 
 
 def _list_worker_logins(item: IssueId, state: State) -> set[str]:

@@ -25,7 +25,7 @@ from bot.work.suggestions import list_newest_suggestions
 MAX_LISTED_SUGGESTIONS = MAX_ITEMS_PER_LINE
 """One command confirms all that the page lists."""
 _NO_RIGHT_FOR_PULL_MESSAGE = message(
-    "A pull request was not linked to its issue. That needs triage rights in the repository of one of the two."
+    "A pull request was not linked to its issue. That needs triage access to the repository of one of the two."
 )
 
 
@@ -45,11 +45,11 @@ class SuggestionRow(TypedDict):
 
 def list_suggestion_rows(plan: IssueId, viewer: Viewer) -> FirstRows[SuggestionRow]:
     suggestions = list_newest_suggestions(plan, viewer.audience.work)
-    rows = [_build_row(suggestion, plan, viewer) for suggestion in suggestions[:MAX_LISTED_SUGGESTIONS]]
+    rows = [describe_suggestion(suggestion, plan, viewer) for suggestion in suggestions[:MAX_LISTED_SUGGESTIONS]]
     return {"rows": rows, "more": len(suggestions) - len(rows)}
 
 
-def _build_row(suggestion: Suggestion, plan: IssueId, viewer: Viewer) -> SuggestionRow:
+def describe_suggestion(suggestion: Suggestion, plan: IssueId, viewer: Viewer) -> SuggestionRow:
     return {
         "item": viewer.describe_item(suggestion.item),
         "has_passage": suggestion.passage is not None,

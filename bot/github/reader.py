@@ -159,6 +159,12 @@ def read_item(outcome: Outcome) -> FetchedItem | None:
     return None if issue is None else convert_issue(issue)
 
 
+def read_label_names(outcome: Outcome) -> tuple[str, ...]:
+    """Return the names of the labels in the answer to :func:`build_item_call`."""
+    issue = parse_if_present(outcome, RestIssue, "an item")
+    return () if issue is None else extract_label_names(issue.labels)
+
+
 def convert_issue(issue: RestIssue) -> FetchedItem:
     """Convert an item of a REST answer to a ``FetchedItem`` with all its fields. Raises Outage if it names no
     repository.

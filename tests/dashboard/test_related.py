@@ -7,12 +7,15 @@ from bot.features.plans.suggestions.answers import SuggestionAnswered
 from bot.lab.sandbox import acts
 from bot.record.link import Link
 from bot.record.payload import Received, TextsErased
+from tests.dashboard.test_issue_page import press
 from tests.dashboard.visitor import Visitor, sign_in_with_key
 from tests.features.agents.claims.harness import AgentHarness
 
 pytestmark = pytest.mark.slow
 
 PAGE = "/related"
+FORM = "/actions/similar"
+ITEM = "gerivdb/FLUENCE/21"
 PAIR = "gerivdb/FLUENCE/21 gerivdb/ECOYSTEM/237"
 TITLE = "Login <script> forgets passwords"
 
@@ -34,7 +37,7 @@ def list_suggested_items(harness: AgentHarness, login: str | None = "anna") -> l
 
 
 def post_answer(harness: AgentHarness, login: str, answer: str, pair: str = PAIR) -> int:
-    return Visitor(harness, login).post(PAGE, pair=pair, verdict=answer).status_code
+    return Visitor(harness, login).post(FORM, item=ITEM, pair=pair, verdict=answer).status_code
 
 
 def test_related_page_suggests_similar_items_without_existing_links(harness: AgentHarness) -> None:
@@ -45,11 +48,11 @@ def test_related_page_suggests_similar_items_without_existing_links(harness: Age
 
 
 @pytest.mark.guard
-def test_accepting_a_suggestion_needs_triage_rights_and_links_as_the_user(harness: AgentHarness) -> None:
+def test_accepting_a_suggestion_needs_triage_access_and_links_as_the_user(harness: AgentHarness) -> None:
     before = harness.state.applied_index
     assert post_answer(harness, "rita", "related") == post_answer(harness, "rita", "reject") == 403
     assert post_answer(harness, "tom", "maybe") == post_answer(harness, "tom", "related", "a/b") == 400
-    assert Visitor(harness, "tom").post(PAGE, pair=PAIR, verdict="related", csrf="").status_code == 403
+    assert Visitor(harness, "tom").post(FORM, item=ITEM, pair=PAIR, verdict="related", csrf="").status_code == 403
     assert harness.state.applied_index == before
 
     assert post_answer(harness, "tom", "duplicate") == 303
@@ -59,8 +62,39 @@ def test_accepting_a_suggestion_needs_triage_rights_and_links_as_the_user(harnes
     assert "tom" in harness.list_reply_texts("FLUENCE#21")[-1]
 
 
+def test_duplicate_says_what_it_did_at_its_issue_and_can_be_undone(harness: AgentHarness) -> None:
+    tom = Visitor(harness, "tom")
+    links = harness.list_links()
+
+    notice = press(tom, tom.html(PAGE), "similar", verdict="duplicate")
+    assert "FLUENCE#21 is on hold" in notice
+    assert 'name="page" value="related"' in notice
+    press(tom, notice, "unlink")
+
+    assert harness.list_links() == links
+    assert tom.json(f"/issues/{ITEM}")["status"] == "ready"
+
+
+def test_reader_gets_no_buttons(harness: AgentHarness) -> None:
+    assert FORM not in Visitor(harness, "rita").html(PAGE)
+
+
+def test_button_beside_the_likely_plan_adds_the_issue_to_it(harness: AgentHarness) -> None:
+    harness.edit_body("anna", "WAZAA#29", "- [ ] Export invoices as spreadsheets")
+    issue = harness.create_issue("anna", "DevTools", "Export invoices as spreadsheets")
+    harness.settle()
+    anna = Visitor(harness, "anna")
+    row = anna.json(PAGE)["issues"][0]
+    assert row["master"]["name"] == "WAZAA#29"
+    assert row["master"] not in [similar["other"] for similar in row["similar"]]
+
+    press(anna, anna.html(PAGE), "likely-plan")
+
+    assert (issue, "part-of", "WAZAA#29") in harness.list_links()
+
+
 def test_operator_signed_in_by_key_can_accept_a_link_suggestion(harness: AgentHarness) -> None:
-    assert sign_in_with_key(harness).post(PAGE, pair=PAIR, verdict="duplicate").status_code == 303
+    assert sign_in_with_key(harness).post(FORM, item=ITEM, pair=PAIR, verdict="duplicate").status_code == 303
     assert ("FLUENCE#21", "duplicates", "ECOYSTEM#237") in harness.list_links()
 
 

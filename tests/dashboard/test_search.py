@@ -96,3 +96,22 @@ def test_search_does_not_find_hidden_items_or_erased_titles(harness: AgentHarnes
         erasing.delitem(harness.history._texts, title)
         assert "cœur" not in visitor.html("/search?repository=FLUENCE")
         assert search_item_names(visitor, q="coeur") == ["WAZAA#32"]
+
+
+def test_search_finds_descriptions_and_tasks_after_titles_until_they_are_erased() -> None:
+    harness = AgentHarness()
+    titled = harness.create_issue("anna", "WAZAA", "Export invoices")
+    harness.wait(MINUTE)
+    harness.edit_body("anna", "WAZAA#31", "Intro <!-- unseen -->\n\n- [ ] Mail the <b>Invoices</b> à Zoé, see #4711")
+    harness.edit_body("anna", "Vault#7", "Secret invoices")
+    harness.settle()
+    visitor = Visitor(harness)
+
+    assert search_item_names(visitor, q="invoices") == [titled, "WAZAA#31"]
+    assert search_item_names(visitor, q="chore zoe intro") == ["WAZAA#31"]
+    assert "<bdi>Mail the &lt;b&gt;Invoices" in visitor.html("/search?q=zoe")
+    for nothing in ("unseen", "4711", "secret", "zoe export"):
+        assert not search_item_names(visitor, q=nothing)
+
+    del harness.history._texts[harness.state.items[harness.get_item_id("WAZAA#31")].body]
+    assert not search_item_names(visitor, q="zoe")

@@ -281,7 +281,7 @@ class World:
             # The viewer reads this description on GitHub too, whatever it names.
             description = self.harness.get_body(f"WAZAA#{issue[1]}")
             for line in description.splitlines():
-                said = said.replace(line, "", 1)
+                said = said.replace(line, "", 2 if ".json" in address else 1)  # JSON has it as text and as HTML.
             for reference in re.findall(r"[\w/]+#\d+", description):
                 said = said.replace(f"waits for {reference}, which ecos cannot find", "")
         for word in (self.hidden.repo.name, "Crypt", "Geheimnis"):
@@ -398,8 +398,8 @@ LEAKS: dict[str, tuple[object, str, object]] = {
     "the search reads all items": (
         search,
         "_build_search_results",
-        lambda filters, page, titles, viewer, real=search._build_search_results: real(
-            filters, page, titles, replace(viewer, audience=everything(viewer.audience))
+        lambda filters, page, parts, viewer, real=search._build_search_results: real(
+            filters, page, parts, replace(viewer, audience=everything(viewer.audience))
         ),
     ),
     "the map counts hidden work": (

@@ -1,10 +1,20 @@
-"""The page of one issue, which shows its text, status, attempts and pull request, and what a person can start there."""
+"""The page of one issue, which shows what ecos knows about it, and what a person can start there."""
 
 from typing import TypedDict
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import IssueId, Permission
 from bot.dashboard.hidden_characters import reveal_hidden_characters
+from bot.dashboard.issue.description import has_section_edited_on_github, render_description
+from bot.dashboard.issue.labels import LabelNames
+from bot.dashboard.issue.links import ChangeNotice, IssueLinks, describe_change, describe_links
+from bot.dashboard.issue.similar import (
+    LikelyPlanRow,
+    SimilarItemFinder,
+    SimilarRow,
+    describe_likely_plans,
+    describe_similar_items,
+)
 from bot.dashboard.page import BotParts, Page, Request, Viewer
 from bot.dashboard.questions import QuestionRow, describe_open_question
 from bot.dashboard.runs.pages import describe_run
@@ -45,6 +55,7 @@ from bot.work.reasons import WorkStatus
 from bot.work.repairs import takes_early_feedback
 from bot.work.runnable import is_plan, list_issues_to_request
 from bot.work.status import is_open_issue_in_served_repo
+from bot.work.suggestions import find_wholes, list_newest_suggestions
 from bot.work.texts import render_reason
 
 _REVIEW_CAUSES = (TurnCause.REVIEW, TurnCause.CHECKS_PENDING)
@@ -74,6 +85,17 @@ class ClosingPullRow(TypedDict):
 class IssuePage(ShownText):
     status: str
     reasons: list[str]
+    plans: list[NamedItem]
+    """The plans whose work the issue is, the nearest first."""
+    labels: list[str]
+    description_html: str
+    has_edited_section: bool
+    links: IssueLinks
+    change: ChangeNotice | None
+    likely_plans: list[LikelyPlanRow]
+    suggested_items: int
+    """How many items are suggested for it, if it is a plan."""
+    similar: list[SimilarRow]
     reverts: list[RevertRow]
     turn: TurnDescription | None
     is_plan: bool
@@ -84,11 +106,11 @@ class IssuePage(ShownText):
     has_profiles: bool
     may_stop: bool
     may_remark: bool
-    """Whether the viewer can send a remark to the agent at work, although there is no pull request yet."""
+    """Whether the viewer can send feedback to the agent at work, although there is no pull request yet."""
     remarks: list[str]
     """What people have asked of its agent before there was a pull request, oldest first."""
     longest: int
-    """The most characters of a remark."""
+    """The most characters of one feedback text."""
     question: QuestionRow | None
     pull_request: ClosingPullRow | None
     run: RunRow | None
@@ -120,8 +142,19 @@ async def _show_issue(viewer: Viewer, request: Request) -> IssuePage:
     # An edit after the request withdraws the approval, and Run then asks for it again.
     is_withdrawn = is_requested and await _needs_approval(viewer, item, parts)
     turn = await run_in_thread(_describe_turn, viewer, item)
+    shown_text = _describe_text(viewer, item, with_note=False)
+    (found,) = await parts.get_shared(SimilarItemFinder).find((item,), viewer)
     return {
-        **_describe_text(viewer, item, with_note=False),
+        **shown_text,
+        "plans": [viewer.describe_item(whole) for whole in find_wholes(item, work) if whole in work.masters],
+        "labels": await parts.get_shared(LabelNames).list_names(item),
+        "description_html": await run_in_thread(render_description, item, shown_text["text"], viewer),
+        "has_edited_section": has_section_edited_on_github(item, viewer),
+        "links": await describe_links(item, viewer),
+        "change": await describe_change(request.query, viewer),
+        "likely_plans": await describe_likely_plans(item, found, viewer),
+        "suggested_items": len(list_newest_suggestions(item, work)),
+        "similar": [row for row in await describe_similar_items(item, found, viewer) if not row["linked"]],
         "status": standing.status.value,
         "reasons": [strip_markdown(reason) for reason in reasons],
         "reverts": describe_reverts(item, audience, language),
@@ -138,7 +171,7 @@ async def _show_issue(viewer: Viewer, request: Request) -> IssuePage:
         "may_remark": may_triage
         and standing.status is WorkStatus.IN_PROGRESS
         and takes_early_feedback(item, audience.state),
-        # A remark may come from the terminal, or from a thread that the issue's readers cannot see.
+        # Feedback may come from the terminal, or from a thread that the issue's readers cannot see.
         "remarks": _read_early_feedback(viewer, item) if may_triage else [],
         "longest": MAX_ANSWER_LENGTH,
         "question": await describe_open_question(viewer, item),

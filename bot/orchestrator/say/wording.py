@@ -26,6 +26,14 @@ MAX_NAMES_CHARS = 6_000
 
 def render_link_phrase(item: IssueId, link: Link, audience: Audience, language: Language | None = None) -> Markdown:
     """Render ``link`` as seen from ``item``: a verb and the name of the other end, such as ``depends on api#29``."""
+    verb = render_link_verb(item, link, audience, language)
+    return Markdown("{} {}").format(
+        verb, audience.render_item_link(link.target if link.source == item else link.source)
+    )
+
+
+def render_link_verb(item: IssueId, link: Link, audience: Audience, language: Language | None = None) -> Markdown:
+    """Render the relation of ``link`` as seen from ``item``, such as ``depends on``."""
     inward = link.source != item
     texts = TEXTS[language or audience.language]
     verb = texts.verb(relation=link.relation.value, inward=inward)
@@ -33,7 +41,7 @@ def render_link_phrase(item: IssueId, link: Link, audience: Audience, language: 
         open_ends = [audience.work.is_open(end) for end in (link.source, link.target)]
         if any(open_ends) or (is_dropped(link.source, audience.state) and not is_reverted(link.source, audience.state)):
             verb = texts.not_closed_by(pending=all(open_ends))
-    return Markdown("{} {}").format(verb, audience.render_item_link(link.source if inward else link.target))
+    return verb
 
 
 def render_link_sentence(link: Link, audience: Audience, language: Language | None = None) -> Markdown:

@@ -8,7 +8,7 @@ from itertools import islice
 from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId
 from bot.features.plans.suggestions.answers import RefusedPairs
-from bot.features.plans.suggestions.ranking import PlanMatch, PlanRanking, TermCache
+from bot.features.plans.suggestions.ranking import MIN_RESEMBLANCE, PlanMatch, PlanRanking, TermCache
 from bot.orchestrator.say.audience import Audience
 
 MAX_SIMILAR_ITEMS = 5
@@ -28,15 +28,18 @@ class Found(Record):
 class SuggestionSearch:
     """A search for similar items and master issues among all that ``audience`` may see.
 
-    A pair that somebody has rejected or unlinked is not suggested.
+    A pair that somebody has rejected or unlinked is not suggested. ``cache`` and ``min_resemblance`` are as for
+    ``PlanRanking``.
     """
 
-    def __init__(self, audience: Audience) -> None:
+    def __init__(
+        self, audience: Audience, cache: TermCache | None = None, *, min_resemblance: float = MIN_RESEMBLANCE
+    ) -> None:
         self._audience = audience
         self._refused_pairs = RefusedPairs(audience.state)
-        self._cache = TermCache()
+        self._cache = cache or TermCache()
         self._index = self._cache.build_index(audience)
-        self._ranking = PlanRanking(audience, self._cache)
+        self._ranking = PlanRanking(audience, self._cache, min_resemblance=min_resemblance)
 
     def find_suggestions(self, item: IssueId) -> Found:
         """Return the items that are most similar to ``item``, and its current or likely plan."""

@@ -88,6 +88,8 @@ class TermCache:
         self._plans: dict[IssueId, PlanTerms] = {}
         self._counted = defaultdict[RepoId, dict[int, Terms]](dict)
         self._counts: dict[str, dict[RepoId, int]] = {}
+        self._indexed: dict[IssueId, ItemTerms] = {}
+        self._index: TfidfIndex[IssueId] | None = None
 
     def update(self, state: State, repos: frozenset[RepoId], words: TextLookup) -> None:
         """Bring the counts of ``repos`` up to ``state``, and drop all that is gone from any repository."""
@@ -115,9 +117,12 @@ class TermCache:
         return sorted(opened_at for issue, opened_at in self._issues_by_author[author].items() if issue.repo in repos)
 
     def build_index(self, audience: Audience) -> TfidfIndex[IssueId]:
-        """Return an index of the searched items that ``audience`` may see."""
-        items = list_searched_items(audience)
-        return TfidfIndex((item.id, self.read_item(item, audience.words).count()) for item in items)
+        """Return an index of the searched items that ``audience`` may see. An unchanged one is reused."""
+        terms = {item.id: self.read_item(item, audience.words) for item in list_searched_items(audience)}
+        if self._index is None or terms != self._indexed:
+            self._index = TfidfIndex((item, item_terms.count()) for item, item_terms in terms.items())
+            self._indexed = terms
+        return self._index
 
     def read_item(self, item: ItemSnapshot, words: TextLookup) -> ItemTerms:
         """Return the terms of ``item``, and read its texts only if they have changed."""
