@@ -21,6 +21,7 @@ def build_example(run: int, library: str = LIBRARY, program: str = PROGRAM) -> E
     names = {LIBRARY: library, PROGRAM: program}
     example["sentence"] = f"Keep a harvest diary (ecos trial {run})"
     example["files"] = {names[role]: files for role, files in example["files"].items()}
+    example["is_strict"] = True  # The trial must notice if an agent does not get the unmerged library.
     example["pins"] = {program: library}
     for issue in example["issues"]:
         issue["repository"] = names[issue["repository"]]

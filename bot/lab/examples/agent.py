@@ -17,15 +17,14 @@ if TYPE_CHECKING:
 
 SECONDS_PER_FILE = 1
 """How long the agent takes for a file, so that a person can see it at work."""
+_FEEDBACK_DATA_START = '{\n "wish"'
 
 
 def answer_prompt(example: Example, prompt: str) -> None:
     """Do the job that ``prompt`` asks for."""
-    heading = _read_section(prompt, "The issue").partition("\n")[0]
-    known_issues = [*example["issues"], example["batch"]] if "batch" in example else example["issues"]
-    issue = next((issue for issue in known_issues if issue["title"] in heading), None)
+    issue = _recognise_issue(example, _read_section(prompt, "The issue"))
     if summary_file := re.search(r"^Write it to the file `(.+)`\. ", prompt, re.MULTILINE):
-        summary = _do_issue(_find_remarked_issue(example, prompt) or issue, prompt)
+        summary = _do_issue(example, _find_issue_with_feedback(example, prompt) or issue, prompt)
         Path(summary_file[1]).write_text(summary, "utf-8")
     elif answer_file := re.search(r"ecos-answer[-\w]*\.json", prompt):
         if prompt.startswith("# Review the plan"):
@@ -39,9 +38,20 @@ def answer_prompt(example: Example, prompt: str) -> None:
         _write_file("ecos-trial.txt", "ok")
 
 
+def _recognise_issue(example: Example, text: str) -> ExampleIssue | None:
+    """Return the example's issue whose criterion or title ``text`` has. A person may have reworded the other."""
+    repository = os.environ.get("ECOS_ITEM", "").partition("#")[0].rpartition("/")[2]
+    known_issues = [issue for issue in example["issues"] if repository in ("", issue["repository"])]
+    known_issues += [example["batch"]] if "batch" in example else []
+    title = text.partition("\n")[0]
+    by_criterion = [issue for issue in known_issues if issue["criterion"] in text]
+    by_title = [issue for issue in by_criterion or known_issues if issue["title"] in title]
+    return next(iter(by_title or by_criterion), None)
+
+
 def _propose_issues(example: Example, prompt: str) -> dict[str, object]:
     """Return the example's issues for its sentence, and for any other plan one issue in each repository."""
-    if prompt.startswith("# Your task: answer a wish"):
+    if _FEEDBACK_DATA_START in prompt:
         return _answer_plan_feedback(prompt)
     if '{"changed":' in prompt:  # A script cannot revise its draft.
         return {"changed": [], "removed": [], "left_out": []}
@@ -69,22 +79,22 @@ def _propose_issues(example: Example, prompt: str) -> dict[str, object]:
 
 def _answer_plan_feedback(prompt: str) -> dict[str, object]:
     """Send feedback to each issue of its plan."""
-    data, _ = json.JSONDecoder().raw_decode(prompt, prompt.index('{\n "wish"'))
+    data, _ = json.JSONDecoder().raw_decode(prompt, prompt.index(_FEEDBACK_DATA_START))
     concerned = [issue["item"] for issue in data["issues_at_work"]]
     reply = "A script cannot tell which issues this concerns, so all get it."
     return {"issues": [], "changed": [], "left_out": [], "concerned": concerned, "reply": reply}
 
 
-def _find_remarked_issue(example: Example, prompt: str) -> ExampleIssue | None:
-    """Return the issue whose mistake a remark points at. A repair of a whole pull request is headed by any issue."""
-    remarks = prompt.partition("\n## Reviews\n")[2].partition("\n## ")[0]
+def _find_issue_with_feedback(example: Example, prompt: str) -> ExampleIssue | None:
+    """Return the issue whose mistake the feedback is about. Any issue may head the repair of a pull request."""
+    feedback = prompt.partition("\n## Reviews\n")[2].partition("\n## ")[0]
     for issue in example["issues"]:
-        if "mistake" in issue and any(path in remarks and Path(path).exists() for path in issue["mistake"]["paths"]):
+        if "mistake" in issue and any(path in feedback and Path(path).exists() for path in issue["mistake"]["paths"]):
             return issue
     return None
 
 
-def _do_issue(issue: ExampleIssue | None, prompt: str) -> str:
+def _do_issue(example: Example, issue: ExampleIssue | None, prompt: str) -> str:
     """Change the files for an issue or its repair, and return the summary."""
     if "\nCover the whole change" not in prompt:
         return _repair_work(issue, _read_section(prompt, "Reviews"))
@@ -92,24 +102,44 @@ def _do_issue(issue: ExampleIssue | None, prompt: str) -> str:
         return _write_note(_read_section(prompt, "The issue"))
     if "question" in issue and not _read_section(prompt, "Questions and answers"):
         return f"QUESTION: {issue['question']}"
-    for path, text in issue["files"].items():
+    files = issue["files"] if example.get("is_strict") else _add_missing_modules(example, issue["files"])
+    for path, text in files.items():
         _write_file(path, text)
+    summary = issue["summary"]
+    if added := sorted(files.keys() - issue["files"].keys()):
+        summary += f" No other issue has written {' and '.join(added)}, so I added that here."
     if mistake := issue.get("mistake"):
         _replace_text(mistake["paths"], mistake["right"], mistake["wrong"])
-        return f"{issue['summary']}\n\nCHANGED TESTS: {mistake['excuse']}"
-    return issue["summary"]
+        return f"{summary}\n\nCHANGED TESTS: {mistake['excuse']}"
+    return summary
 
 
-def _repair_work(issue: ExampleIssue | None, remarks: str) -> str:
-    """Undo the issue's mistake, whatever the remarks say, or else note them. Return the summary."""
-    if not remarks:
-        return "Already done: nobody has made a remark on this work."
+def _add_missing_modules(example: Example, files: dict[str, str]) -> dict[str, str]:
+    """Return ``files`` with the modules of other issues that they import, and that are missing.
+
+    A person may have unticked such an issue. A library's module is then imported from this repository.
+    """
+    all_files = {path: text for issue in example["issues"] for path, text in issue["files"].items()}
+    result = dict(files)
+    for path, text in files.items():
+        for library, module in re.findall(r"^from (?:(\w+)\.)?(\w+) import ", text, re.MULTILINE):
+            name = f"{module}.py"
+            if name in all_files and name not in files and not Path(library, name).exists():
+                result[name] = all_files[name]
+                result[path] = result[path].replace(f"from {library}.{module} ", f"from {module} ")
+    return result
+
+
+def _repair_work(issue: ExampleIssue | None, feedback: str) -> str:
+    """Undo the issue's mistake, whatever the feedback says, or else note that. Return the summary."""
+    if not feedback:
+        return "Already done: nobody has given feedback on this work."
     mistake = issue.get("mistake") if issue else None
     if mistake and mistake["wrong"] in Path(mistake["paths"][0]).read_text("utf-8"):
         _replace_text(mistake["paths"], mistake["wrong"], mistake["right"])
         repair = f"Put {' and '.join(mistake['paths'])} back as they were."
     else:
-        repair = _write_note(remarks)
+        repair = _write_note(feedback)
     return f"{issue['summary']}\n\n{repair}" if issue else repair
 
 

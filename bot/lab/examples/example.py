@@ -23,7 +23,7 @@ TEST_ARGUMENTS = ("-B", "-m", "unittest")
 
 
 class Mistake(TypedDict):
-    """A change of code and tests that nobody asked for. It makes its issue worth a look, until a remark undoes it."""
+    """A change of code and tests that nobody asked for. It makes its issue worth a look, until feedback undoes it."""
 
     paths: list[str]
     right: str
@@ -62,6 +62,8 @@ class Example(TypedDict):
     issues: list[ExampleIssue]
     batch: NotRequired[ExampleIssue]
     """Work outside the plan, which the agent does for each issue whose title contains this one's."""
+    is_strict: NotRequired[bool]
+    """Whether a missing module of another issue lets the tests fail. Otherwise the agent writes it too."""
     translations: NotRequired[dict[str, dict[str, str]]]
     """Its texts in other languages, by language and English text."""
 
