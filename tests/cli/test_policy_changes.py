@@ -62,7 +62,7 @@ async def test_bot_reloads_changed_policy_and_keeps_last_valid_policy_if_file_br
             with capture_logs() as lines:
                 file.write_text(f"{GOOD}trust_same_readers: true\nmerge: true\nchecks: gate\n")
                 await wait_until(lambda: "the change is in force" in str(lines))
-            assert [line["log_level"] for line in lines if "policy" in line["event"]] == ["info"]
+            assert [line["log_level"] for line in lines if "ecosystem.yml" in line["event"]] == ["info"]
 
 
 async def test_file_watcher_reports_change_only_after_file_stops_changing(tmp_path):

@@ -158,7 +158,7 @@ def test_why_command_traces_delivery_from_webhook_to_reply(ecos: Ecos, helping: 
     for part in (
         "received: anna wrote comment",
         "decided by rules",
-        "anna has admin rights in gerivdb/WAZAA",
+        "anna has admin access in gerivdb/WAZAA",
         "command(s) in comment",
         "about to reply in WAZAA#29",
         "done: reply in WAZAA#29",
