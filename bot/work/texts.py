@@ -42,12 +42,12 @@ def describe_left_out(repos: Iterable[RepoId], work: Graph, language: Language) 
         yield TEXTS[language].left_out(names=", ".join(sorted(names)), is_archived=is_archived)
 
 
-def render_who_took_issue(taken: TakenReason, language: Language) -> Markdown:
+def render_who_took_issue(taken: TakenReason, language: Language, *, advises: bool = True) -> Markdown:
     """Render who has taken an issue, such as "claimed by `builder`".
 
     A login is formatted as code, so that nobody is notified.
     """
-    return TEXTS[language].taken(stage=taken.stage.value, by=taken.by, lapses=MAX_EXPIRED_CLAIMS)
+    return TEXTS[language].taken(stage=taken.stage.value, by=taken.by, lapses=MAX_EXPIRED_CLAIMS, advises=advises)
 
 
 def describe_why_reference_is_unresolved(language: Language) -> Markdown:
@@ -77,7 +77,7 @@ def render_reason(
         names=templates.some(names=names, more=len(reason.items[MAX_NAMED_ITEMS:])) if names else "",
         several=len(reason.items) > 1,
         through=name(reason.through) if reason.through else "",
-        taken=render_who_took_issue(reason.taken, language) if reason.taken else "",
+        taken=render_who_took_issue(reason.taken, language, advises=advises) if reason.taken else "",
         submitter=reason.taken.by if reason.taken and reason.taken.stage is ClaimStage.IN_REVIEW else "",
         label=reason.label,
         quotes=_quote_spans(reason.quotes, words, language) if words else "",
@@ -94,9 +94,9 @@ def render_reason(
 
 def _quote_spans(spans: Iterable[Span], words: TextLookup, language: Language) -> Markdown:
     """Quote the first few ``spans`` as code. A span whose text was erased is left out."""
-    passages = ((words(span.text) or "")[span.start : span.end] for span in spans)
-    visible_passages = map(strip_hidden_text, passages)
-    quotes = [Markdown(quote_as_code(quote)) for quote in dict.fromkeys(visible_passages) if quote]
+    quotes = ((words(span.text) or "")[span.start : span.end] for span in spans)
+    visible_quotes = map(strip_hidden_text, quotes)
+    quotes = [Markdown(quote_as_code(quote)) for quote in dict.fromkeys(visible_quotes) if quote]
     return TEXTS[language].some(names=Markdown(", ").join(quotes[:MAX_NAMED_ITEMS]), more=len(quotes[MAX_NAMED_ITEMS:]))
 
 

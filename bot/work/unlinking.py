@@ -26,7 +26,7 @@ def list_unlink_commands(
 
 
 def _list_work_before_step(step: IssueId, waiting: IssueId, work: WorkModel) -> list[IssueId]:
-    """List the open work that ``step`` needs and ``waiting`` does not, if that is a step for a person."""
+    """List the open work that ``step`` needs and ``waiting`` does not, if that is a manual task."""
     if not is_manual_step(step, work.state):
         return []
     linked = {dependency.item for dependency in work.find_direct_dependencies(waiting)}

@@ -12,7 +12,7 @@ page.setDefaultTimeout(300_000);
 
 // What must be visible without scrolling: on a phone, and also on a laptop.
 const SCREENS = {
-  plan: [plan, "Progress of", "Without an issue"],
+  plan: [plan, "Progress of", "Not filed yet"],
   gate: [gate, "Waits for FLUENCE#47", "Merging is blocked"],
   draft: [draft, "the box does not fit work", "discards it"],
   dashboard: [dashboard, "Needs you", "New issues for the plan", "Agents at work"],

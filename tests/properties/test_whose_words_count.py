@@ -211,7 +211,7 @@ def counted(roll_up: str) -> str:
     return "" if only_frame else "\n\n".join(parts)
 
 
-ALL, WAITING, MENTIONS = "", "| Waiting", "**Mentioned, unconfirmed:**"
+ALL, WAITING, MENTIONS = "", "| Blocked", "**Mentioned, unconfirmed:**"
 NAME = re.compile(r"\[(?:\w+/)?(\w+)\\?#(\d+)\]\(")
 
 

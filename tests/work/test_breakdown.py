@@ -75,6 +75,13 @@ def test_parts_sum_to_their_totals_in_every_view(
     cards = [(card["place"], status) for status, column in columns.items() for card in column["rows"]]
     assert Counter(cards) == {(place, status): count for place in PLACES for status, count in parts[place].items()}
 
+    headline, _, apart, *_ = harness.read_rollup().splitlines()
+    shown = re.findall(r"· (\d+) (blocked|in progress|in review|ready|on hold|not filed yet)", headline)
+    assert {status: int(count) for count, status in shown} == {
+        status or "not filed yet": count for status, count in parts["counted"].items()
+    }
+    assert [*map(int, re.findall(r"(\d+) (?:open|blocker)", apart))] == [*filter(None, open_counts[1:])]
+
     forecast_counts = re.findall(r"(?:tasks|total|plan): (\d+)\.", " ".join(summary["forecast"]["details"]))
     assert [*map(int, forecast_counts)] == [*filter(None, open_counts)]
     assert f"<b>{next(filter(None, open_counts))} open" in visitor.html(shapes.PAGE)

@@ -1,13 +1,8 @@
 """What counts towards the progress of a plan, and what is only shown beside it."""
 
-import re
-
 import pytest
 
-from bot.basics.vocabulary import Index, Instant, ItemKind, Language, Relation, TextId
-from bot.github.writes.marker import hash_text
-from bot.record.fact import PlanEntriesParsed, PlanEntry
-from bot.state.pending import WrittenAspect
+from bot.basics.vocabulary import ItemKind, Relation
 from bot.work.count import count_filled_cells, count_plan
 from bot.work.plan import can_be_closed, find_contained_work, find_remaining_items
 from tests.features.plans.rollup.harness import PLAN
@@ -116,26 +111,3 @@ def test_open_issue_below_a_closed_sub_issue_is_also_open_once_with_its_pull_req
 )
 def test_bar_is_full_only_if_nothing_is_open(done, total, also_open, filled):
     assert count_filled_cells(12, done=done, total=total, also_open=also_open) == filled
-
-
-@pytest.mark.parametrize(
-    ("state", "headline", "earlier_headline", "is_kept"),
-    [
-        (OPEN, "`████░░░░░░░░` 1 of 2 done · 1 ready", "`██████░░░░░░` 1 of 2 done · 0 waiting · 1 ready", True),
-        (CLOSED, "`████████░░░░` 2 of 2 done", "`████████████` 2 of 2 done · 0 waiting · 0 ready", False),
-    ],
-)
-def test_earlier_rollup_with_an_open_goal_is_edited_only_if_its_bar_was_full(
-    state, headline, earlier_headline, is_kept
-):
-    scene = PlanScene()
-    scene.add_part(2, CLOSED)
-    scene.add_part(3, state)
-    scene.tell(PlanEntriesParsed(PLAN, TextId("body"), (PlanEntry(0, ticked=None),)))
-    text = scene.shown()
-    earlier_text = text.replace(f"{headline} · 1 open goal without an issue", earlier_headline)
-    earlier_text = re.sub(r"\n\n\*\*Open goals\*\*\n\n- .*", "", earlier_text)
-    assert earlier_text != text
-    last_write = WrittenAspect(None, hash_text(earlier_text), Index(1), Instant(0))
-
-    assert (scene.shown(Language.ENGLISH, last_write) == earlier_text) == is_kept

@@ -35,6 +35,7 @@ pytestmark = pytest.mark.slow
 PLAN, PAGE = "WAZAA#29", "/masters/gerivdb/WAZAA/29"
 PUBLIC = ("WAZAA", "FLUENCE", "DevTools", "Extension", "ECOYSTEM")
 AGENT = Agent("ada", tuple(RepoName("gerivdb", name) for name in PUBLIC))
+BLOCKED_TABLE = "| Blocked | by | since |"
 SEEDS = range(40 if LONG else 2)
 ITEMS, STEPS = 9, 24
 
@@ -104,6 +105,13 @@ def in_text(text: str, head: str, row: str) -> list[str]:
     return re.findall(rf"^{row} \[(\w+#\d+)\]", rows, re.MULTILINE)
 
 
+def count_listed(text: str, *heads: str) -> list[int]:
+    """Count the rows of each of the roll-up's lists, including its collapsed ones."""
+    lists = (text.partition(head)[2].strip() for head in heads)
+    first_rows = (re.match(r"(?s)(.*?)(?:\n\n(?:<details><summary>… and (\d+) more)?|$)", rows) for rows in lists)
+    return [len(re.findall(r"(?m)^[-|] \[", found[1])) + int(found[2] or 0) for found in first_rows]
+
+
 def numbers(line: str, *words: str) -> list[int]:
     return [int(found[1]) if (found := re.search(rf"(\d+) {word}", line)) else 0 for word in words]
 
@@ -114,7 +122,7 @@ def check_what_is_kept(play: Play) -> None:
     found = group_by_status(find_open_items(work, harness.get_item_id(PLAN)), work)
     (text,) = harness.list_roll_up_texts(PLAN) or ("",)
     assert in_text(text, "**Ready**", "-") == play.named(candidate.item for candidate in found.ready), "roll-up"
-    shown = numbers(text.partition("\n")[0], "in progress", "waiting", "on hold")
+    shown = count_listed(text, "**In progress**", BLOCKED_TABLE, "**On hold**")
     assert shown == [found.count_by_status().get(count_key, 0) for count_key in ("taken", "blocked", "on_hold")], (
         "roll-up"
     )
@@ -135,7 +143,7 @@ def check_what_is_asked(play: Play) -> None:
     harness, plan = play.harness, f"gerivdb/{PLAN}"
     (text,) = harness.list_roll_up_texts(PLAN) or ("",)
     head, ready = text.partition("\n")[0], in_text(text, "**Ready**", "-")
-    counts = numbers(head, "ready", "in progress", "waiting", "on hold")
+    counts = count_listed(text, "**Ready**", "**In progress**", BLOCKED_TABLE, "**On hold**")
     progress = numbers(head, "of", "done")
 
     harness.comment_and_settle("anna", "ECOYSTEM#236", f"/ecos ready {plan}")

@@ -60,7 +60,7 @@ def leave_an_issue_below_a_closed_one(harness: PlanHarness) -> None:
 def leave_two_plain_steps(harness: PlanHarness) -> None:
     harness.edit_body("anna", PLAN, "## Steps\n1. Store cards #32\n2. Write the manual\n3. Announce it")
     harness.close(STORE)
-    assert "1 of 1 done · 2 open goals without an issue · changed" in harness.read_rollup()
+    assert "Not in the total: 2 open tasks" in harness.read_rollup()
 
 
 def name_the_plan_in_an_open_pull_beside_finished_work(harness: PlanHarness) -> str:
@@ -205,7 +205,7 @@ def test_open_pull_request_that_counts_by_its_title_is_in_progress_but_no_part_o
     pull = open_pull(harness, "Move the invoices (#29)")
     plan = harness.get_item_id(PLAN)
 
-    assert "0 of 1 done · 1 in progress · changed" in harness.read_rollup()
+    assert "0 of 1 done · 1 in review · changed" in harness.read_rollup()
     assert [row["item"]["name"] for row in Visitor(harness).json(PAGE)["tree"]["rows"]] == [pull]
     assert find_parts(plan, Audience(harness.state, harness.history.get_text, ""), FOREVER) == {plan}
 
@@ -239,7 +239,7 @@ def test_plan_can_be_closed_in_no_view_until_the_pull_request_with_its_name_has_
     pull = name_the_plan_in_an_open_pull_beside_finished_work(harness)
     summary = Visitor(harness).json(PAGE)["summary"]
 
-    assert "1 of 1 done · 1 in progress · changed" in harness.read_rollup()
+    assert "Not in the total: 1 open task" in harness.read_rollup()
     assert "can be closed" not in harness.read_rollup() + ask(harness, "/ecos status") + Visitor(harness).html("/")
     assert not summary["can_be_closed"]
     assert "Open tasks that are not in the total: 1." in summary["forecast"]["details"]

@@ -24,7 +24,7 @@ def test_plan_order_blocks_later_issue_until_earlier_issue_is_closed():
     harness.close(STORE)
     assert harness.list_ready_issues(plan=PLAN) == [SELL]
     assert harness.list_labels(SELL) == []
-    assert "1 of 3 done · 1 waiting · 1 ready" in harness.read_rollup()
+    assert "1 of 3 done · 1 blocked · 1 ready" in harness.read_rollup()
 
 
 def test_plan_order_neither_fails_gate_nor_creates_dependency_links():
@@ -99,10 +99,7 @@ def test_plan_order_is_ignored_where_it_would_form_cycle_with_explicit_dependenc
 def test_issue_ordered_after_missing_or_private_entry_is_blocked_but_gate_passes(name):
     harness = PlanHarness(f"- [ ] {name}\n- [ ] #33\n\n{name} → #33")
     harness.close("Vault#7")
-    assert (
-        "0 of 2 done · 1 waiting · 1 open task without an issue · 2 suggestions to check · changed"
-        in harness.read_rollup()
-    )
+    assert "0 of 2 done · 1 blocked · 1 not filed yet · 2 suggestions to check · changed" in harness.read_rollup()
     assert harness.passes(harness.pull("Closes #33"))
 
 

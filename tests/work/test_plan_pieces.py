@@ -24,7 +24,8 @@ def test_checkbox_and_sub_issue_with_matching_title_count_once_until_title_chang
     assert "1 of 2 done" in harness.read_rollup()
 
     harness.act_and_settle(acts.EditIssue, "anna", SELL, "Paint the shop")
-    assert "1 of 2 done · 1 ready · 1 open task without an issue" in harness.read_rollup()
+    assert "1 of 2 done · 1 ready" in harness.read_rollup()
+    assert "Not in the total: 1 open task" in harness.read_rollup()
 
 
 def test_private_issue_matching_a_checkbox_does_not_change_public_rollup():
@@ -71,7 +72,7 @@ def test_listed_goal_without_an_issue_keeps_plan_open():
     text = "**Planned:**\n1. Store gift cards\n2. Vouchers"
     harness = PlanHarness(text, sub_issues=(STORE,))
     harness.close(STORE)
-    assert "check:**\n\n- Vouchers *(listed in the plan, but has no issue)*\n\n" in harness.read_rollup()
+    assert "check:**\n\n- Vouchers *(not filed yet)*\n\n" in harness.read_rollup()
 
     harness.edit_body("anna", PLAN, f"{text} ✅")
     assert "can be closed" in harness.read_rollup()
@@ -81,7 +82,7 @@ def test_listed_goal_without_an_issue_keeps_plan_open():
 def test_plan_entry_for_missing_or_private_issue_stays_open_and_blocks_dependents(name):
     harness = PlanHarness(f"## Tasks\n- #32\n- {name} Sign\n- #33 (requires {name})")
     harness.close(STORE, "Vault#7")
-    assert "1 of 3 done · 1 waiting · 1 open task without an issue" in harness.read_rollup()
+    assert "1 of 3 done · 1 blocked · 1 not filed yet" in harness.read_rollup()
     assert "Sign *(names an item that ecos cannot find or show here)*" in harness.read_rollup()
     assert "This issue waits" not in harness.read_rollup()
 
@@ -90,7 +91,7 @@ def test_rollup_counts_checkboxes_of_nested_plan_but_not_of_ordinary_issue():
     harness = PlanHarness("- [ ] #32")
     harness.edit_body("anna", STORE, "- [ ] #33\n- [ ] Take pictures")
     harness.edit_body("anna", SELL, "- [ ] Add a column")
-    assert "1 open task without an issue" in harness.read_rollup()
+    assert "Not in the total: 2 open subtasks" in harness.read_rollup()
 
 
 @pytest.mark.parametrize(
@@ -163,7 +164,7 @@ def test_issue_number_in_table_resolves_against_repository_column_of_its_row():
     harness = PlanHarness(
         "## Tasks\r\n| Repo | Issue |\r\n|-|-|\r\n| `FLUENCE` | #20 |\r\n| gerivdb/DevTools | #32 |\r\n| typo | #33 |"
     )
-    assert "0 of 3 done · 1 ready · 2 open tasks without an issue" in harness.read_rollup()
+    assert "0 of 3 done · 1 ready · 2 not filed yet" in harness.read_rollup()
     assert harness.list_links() == {("FLUENCE#20", "part-of", PLAN)}
 
 

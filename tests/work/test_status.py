@@ -211,7 +211,7 @@ def test_blocked_reason_names_plan_whose_entry_states_the_dependency() -> None:
     harness = AgentHarness()
     harness.edit_body("anna", PLAN, f"- [ ] #31 (requires {FLUENCE})")
 
-    assert standing(harness, CHORE) == f"blocked; waits for {FLUENCE}, by an entry of {PLAN}"
+    assert standing(harness, CHORE) == f"blocked; waits for {FLUENCE}, by a task of {PLAN}"
 
 
 def test_checklist_in_private_issue_emits_no_unblocked_event_to_outsiders() -> None:

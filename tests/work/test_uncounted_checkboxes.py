@@ -20,8 +20,9 @@ def test_unmatched_checkbox_is_outside_the_total_and_keeps_plan_open_until_ticke
     harness = PlanHarness(TEXT, sub_issues=(STORE,))
     harness.close(STORE)
     roll_up = harness.read_rollup()
-    assert "`██████░░░░░░` 1 of 1 done · 1 open task without an issue · 2 suggestions to check · changed" in roll_up
-    assert "**Without an issue**\n\n- Add a banner" in roll_up
+    assert "`██████░░░░░░` 1 of 1 done · 2 suggestions to check · changed" in roll_up
+    assert "Not in the total: 1 open task" in roll_up
+    assert "**Not filed yet**\n\n- Add a banner" in roll_up
     assert "Ticked tasks without an issue: 1</summary>\n\n- Choose a printer" in roll_up
     assert "can be closed" not in roll_up
 

@@ -96,7 +96,7 @@ def test_misspelled_blocker_blocks_parts_and_their_pull_requests_until_corrected
     assert part not in gate.list_ready_issues()
     assert "cannot find" in str(gate.call("ada", tools.Claim(part)))
     assert gate.list_labels(CHORE) == gate.list_labels(part) == ["blocked"]
-    assert "3 waiting" in gate.list_roll_up_texts(PLAN)[0]
+    assert gate.list_roll_up_texts(PLAN)[0].count("\n| [") == 3, "the rows of the table of blocked items"
     assert not gate.passes(pull)
     assert "Did you mean `FLUENCE#20`?" in gate.summary(pull)
 

@@ -39,7 +39,7 @@ def test_upgrade_writes_only_changed_rollup_and_label_and_mirrors_no_dependency(
 
     written = sorted((deed.kind, deed.number) for deed in [*harness.iter_app_writes()][before:])
     assert written == [("comment-edited", 29), ("label-added", 20)]
-    assert "1 of 3 done · 1 waiting · 1 ready" in harness.list_roll_up_texts("WAZAA#29")[0]
+    assert "1 of 3 done · 1 blocked · 1 ready" in harness.list_roll_up_texts("WAZAA#29")[0]
 
 
 def test_upgrade_keeps_native_dependency_mirrored_by_earlier_version(monkeypatch):

@@ -29,7 +29,7 @@ Pieces = tuple[tuple[IssueId, ...], ...]
 
 
 class PlanCounts(TypedDict):
-    """The numbers in the heading of a roll-up."""
+    """The numbers of a plan in JSON. Those of statuses include subtasks and outside blockers."""
 
     done: int
     total: int

@@ -27,6 +27,7 @@ from bot.state.pending import WrittenAspect
 from bot.state.relation_limits import MAX_RELATIONS_PER_ISSUE
 from bot.text.plain import truncate_line
 from bot.text.templates import Markdown, TemplateMacros
+from bot.work.breakdown import Place, count_statuses_by_place
 from bot.work.count import count_filled_cells, count_plan
 from bot.work.endings import is_dropped
 from bot.work.plan import is_plan_open_with_all_work_done, list_entries_keeping_plan_open
@@ -73,7 +74,6 @@ def render_roll_up(
     texts = TEXTS[audience.language]
     changed_at = last_write.at if last_write else audience.now or audience.state.recorded_at
     heading = _render_heading(data, audience, changed_at)
-    goals = _render_open_goals(data, audience, texts)
     beside_count = sum(not task.ticked for task in data.progress.uncounted_tasks) if data.count.total else 0
     bar_note = texts.tasks_beside_total(count=beside_count) if beside_count else ""
     parts = (
@@ -87,12 +87,9 @@ def render_roll_up(
         _render_failing_workflows(data, audience, texts),
         _render_cycles(data, audience, texts),
         _render_ready_items(data, audience, texts),
-        _render_titled_list(
-            texts.tasks(), _render_open_task_rows(data, audience, texts), data.count_by_status()["tasks"], texts
-        ),
+        _render_unfiled_tasks(data, audience, texts),
         bar_note,
         texts.settle_gaps() if data.has_open_gap else "",
-        goals,
         render_suggestions(item, audience),
         *_render_collapsed_lists(data, audience, texts),
         _render_mentions(data, audience, texts),
@@ -101,7 +98,7 @@ def render_roll_up(
             for relation, count in data.crowded.items()
         ),
         _render_dependency_graph(data, audience, texts),
-        f"---\n\n{draft}" if draft else f"<sub>{texts.foot(indirect=data.indirect)}</sub>",
+        f"---\n\n{draft}" if draft else f"<sub>{texts.foot()}</sub>",
     )
     openings = [f"{opening}\n\n---" for render in ROLL_UP_OPENINGS.rows if (opening := render(item, audience))]
     is_too_long = openings and sum(map(len, (*openings, *parts))) > MAX_LENGTH
@@ -148,23 +145,29 @@ def _render_collapsed_lists(data: RollupData, audience: Audience, texts: Templat
 
 
 def _render_heading(data: RollupData, audience: Audience, changed_at: Instant) -> str:
-    """Render the top of the roll-up: the plan's name, the progress bar, the counts and the date."""
+    """Render the top of the roll-up: the plan's name, the progress bar, the parts of its total, and what is apart."""
     texts = TEXTS[audience.language]
     count = data.count
-    counts = data.count_by_status()
-    states = {
-        "waiting": counts["waiting"],
-        "in_progress": counts["in_progress"],
-        "ready": counts["ready"],
-        "on_hold": counts["on_hold"],
-        "tasks": counts["tasks"],
-        "dropped": counts["dropped"],
-        "criteria": counts["criteria"],
-        "criteria_met": counts["criteria_met"],
-    }
-    remainder = texts.states(**states, goals=count.open_goals)
+    by_place = count_statuses_by_place(data.places, audience.work)
+    counted = by_place[Place.COUNTED]
+    remainder = texts.states(
+        blocked=counted[WorkStatus.BLOCKED],
+        in_progress=counted[WorkStatus.IN_PROGRESS],
+        in_review=counted[WorkStatus.IN_REVIEW],
+        ready=counted[WorkStatus.READY],
+        on_hold=counted[WorkStatus.ON_HOLD],
+        unfiled=counted[None],
+        criteria=len(data.progress.criteria),
+        criteria_met=data.progress.ticked_criteria_count,
+    )
+    apart = texts.not_in_total(
+        tasks=by_place[Place.BESIDE].total(),
+        subtasks=by_place[Place.NESTED].total(),
+        blockers=by_place[Place.OUTSIDE].total(),
+        dropped=count.dropped,
+    )
     filled = count_filled_cells(PROGRESS_BAR_WIDTH, done=count.done, total=count.total, also_open=count.also_open)
-    return texts.head(
+    headline = texts.head(
         name=audience.render_item_link(data.item),
         bar="█" * filled + "░" * (PROGRESS_BAR_WIDTH - filled),
         done=count.done,
@@ -173,6 +176,7 @@ def _render_heading(data: RollupData, audience: Audience, changed_at: Instant) -
         suggestions=data.waiting_suggestions,
         changed=format_day(changed_at).replace("-", "\u2011"),  # no line breaks there
     )
+    return f"{headline}\n\n{apart}" if apart else headline
 
 
 def _render_master_status(item: IssueId, audience: Audience, texts: TemplateMacros) -> str:
@@ -330,7 +334,9 @@ def _render_notes(item: IssueId, audience: Audience, texts: TemplateMacros) -> M
 
 
 def _render_origin(item: IssueId, data: RollupData, texts: TemplateMacros) -> Markdown:
-    """Render the end of a row that says that only a model has linked ``item``, or nothing."""
+    """Render the end of a row that says that ``item`` is outside the plan, or that only a model has linked it."""
+    if data.places.get(item) is Place.OUTSIDE:
+        return Markdown(" · ") + texts.outside()
     return Markdown(" · ") + texts.linked_by_model() if item in data.model_links else Markdown()
 
 
@@ -369,27 +375,25 @@ def _render_piece(items: Sequence[IssueId], audience: Audience, texts: TemplateM
     return texts.some(names=Markdown(", ").join(names), more=len(items) - len(names))
 
 
-def _render_open_task_rows(data: RollupData, audience: Audience, texts: TemplateMacros) -> Iterator[str]:
-    for plan, tasks in data.open_tasks.items():
-        for task, words in zip(tasks, audience.get_entry_texts(plan, tasks), strict=True):
-            render_task = texts.not_found if task.unresolved else texts.gap if task.gap_of else texts.task
+def _render_unfiled_tasks(data: RollupData, audience: Audience, texts: TemplateMacros) -> str:
+    """Render the open tasks that have no issue.
+
+    Once all work is done, those without a checkbox stand among what to check before closing instead.
+    """
+    goals = {} if is_plan_open_with_all_work_done(data.item, audience.work) else data.open_goals
+    tasks_by_plan = {plan: [*tasks, *goals.get(plan, ())] for plan, tasks in data.open_tasks.items()}
+
+    def render_rows() -> Iterator[str]:
+        for plan, tasks in tasks_by_plan.items():
             inner_plan = "" if plan == data.item else f" · {audience.render_item_link(plan)}"
-            yield f"- {render_task(words=truncate_line(words, MAX_TITLE_LENGTH))}{inner_plan}"
+            for task, words in zip(tasks, audience.get_entry_texts(plan, tasks), strict=True):
+                if task in goals.get(plan, ()):
+                    render_task = texts.plain_task
+                else:
+                    render_task = texts.not_found if task.unresolved else texts.gap if task.gap_of else texts.task
+                yield f"- {render_task(words=truncate_line(words, MAX_TITLE_LENGTH))}{inner_plan}"
 
-
-def _render_open_goals(data: RollupData, audience: Audience, texts: TemplateMacros) -> str:
-    """Render the open goals, unless all work is done. They then stand among what to check before closing."""
-    if is_plan_open_with_all_work_done(data.item, audience.work):
-        return ""
-    rows = [
-        texts.goal(
-            words=truncate_line(words, MAX_TITLE_LENGTH),
-            plan="" if plan == data.item else audience.render_item_link(plan),
-        )
-        for plan, goals in data.open_goals.items()
-        for words in audience.get_entry_texts(plan, goals)
-    ]
-    return _render_titled_list(texts.goals(), iter(rows), len(rows), texts)
+    return _render_titled_list(texts.tasks(), render_rows(), sum(map(len, tasks_by_plan.values())), texts)
 
 
 def _render_task_rows(tasks: Iterable[str], texts: TemplateMacros) -> Iterator[str]:
@@ -410,7 +414,7 @@ def _render_state(item: IssueId, audience: Audience) -> str:
 
 
 def _render_mentions(data: RollupData, audience: Audience, texts: TemplateMacros) -> str:
-    """Render the items of unconfirmed links by name only, so as not to repeat the words of people without the right."""
+    """Render the items of unconfirmed links by name only, so as not to repeat the words of outsiders."""
     if not data.mentions:
         return ""
     names = Markdown(", ").join(map(audience.render_item_link, data.mentions[:MAX_MENTIONS]))

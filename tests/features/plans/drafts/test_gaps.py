@@ -146,7 +146,7 @@ def test_gap_and_its_work_count_once_and_the_gap_opens_again_if_they_are_unlinke
     say(harness, f"/ecos unlink {PLAN}", ISSUE)
     say(harness, f"/ecos unlink {ISSUE}")
 
-    assert "1 of 2 done · 1 open task" in read_roll_up(harness)
+    assert "1 of 2 done · 1 not filed yet" in read_roll_up(harness)
 
 
 def test_sub_issue_with_the_words_of_a_gap_is_its_work():
@@ -227,7 +227,10 @@ def test_gap_stays_if_a_later_draft_says_nothing_about_it():
 
 @pytest.mark.parametrize(
     ("line", "count"),
-    [(f"- [ ] {GAP}", "1 of 2 done · 1 open task"), (f"## Remaining work\n- {GAP}", "1 of 1 done · 1 open goal")],
+    [
+        (f"- [ ] {GAP}", "1 of 2 done · 1 not filed yet"),
+        (f"## Remaining work\n- {GAP}", "Not in the total: 1 open task"),
+    ],
 )
 def test_gap_that_is_a_task_or_a_goal_counts_once(line, count):
     roll_up = read_roll_up(start_with_gap(plan=f"{DONE}\n\n{line}\n"))
@@ -243,7 +246,7 @@ def test_tasks_stay_in_the_total_and_count_once_with_the_work_that_an_approval_l
 
     say(harness, "/ecos approve")
 
-    assert "1 of 3 done · 1 ready · 1 open task without an issue" in read_roll_up(harness)
+    assert "1 of 3 done · 1 ready · 1 not filed yet" in read_roll_up(harness)
 
 
 @pytest.mark.parametrize("plan", [DONE, f"- [ ] {DONE}"])
@@ -257,7 +260,7 @@ def test_passage_that_is_only_partly_covered_stays_open(plan):
 
     say(harness, "/ecos approve")
 
-    assert "1 of 2 done · 1 open task" in read_roll_up(harness)
+    assert "1 of 2 done · 1 not filed yet" in read_roll_up(harness)
 
 
 def test_suggestion_settles_a_gap_only_once_a_person_confirms_it_also_after_an_edit():

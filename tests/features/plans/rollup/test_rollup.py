@@ -90,14 +90,14 @@ def test_counts_in_the_rollup_header_match_the_lengths_of_its_lists() -> None:
             play.link(child, Relation.DEPENDS_ON, play.item(2))
     text = play.shown()
     head, _, rest = text.partition("\n")
-    done, total, waiting, ready = map(int, re.findall(r"(\d+) of (\d+) done · (\d+) waiting · (\d+) ready", head)[0])
+    done, total, waiting, ready = map(int, re.findall(r"(\d+) of (\d+) done · (\d+) blocked · (\d+) ready", head)[0])
 
     table, _, lists = rest.partition("**Ready**")
     startable, _, closed = lists.partition("<details><summary>Done")
     assert (done, waiting, ready) == tuple(map(listed, (closed, table, startable)))
     assert done + waiting + ready == total == 58
     assert "… and 5 more" in table
-    assert f"· {waiting} wait for it" in startable
+    assert f"· blocks {waiting}" in startable
 
 
 def test_rollup_mentions_githubs_limit_of_100_sub_issues_when_it_is_exceeded() -> None:
@@ -118,7 +118,7 @@ def test_checklist_entries_count_toward_progress_unless_they_name_a_linked_item(
     harness.act(acts.EditIssue("anna", parse_issue_name("WAZAA#29").repo, 29, body=plan))
     harness.run_until_idle()
     (text,) = harness.list_roll_up_texts("WAZAA#29")
-    assert "0 of 4 done · 3 ready · 1 open task without an issue" in text
+    assert "0 of 4 done · 3 ready · 1 not filed yet" in text
     assert "- Ask \\@<!-- -->rita *(checklist)*" in text
 
     harness.act(acts.EditIssue("anna", parse_issue_name("WAZAA#29").repo, 29, body=plan.replace(" ]", "x]")))
@@ -193,7 +193,7 @@ def test_french_rollup_header_puts_each_count_after_its_label() -> None:
 
     headline = " ".join(play.shown(Language.FRENCH).splitlines()[0].split())
 
-    assert "terminés : 0 sur 2 · en attente : 1 · prêts : 1 · modifié le" in headline
+    assert "terminés : 0 sur 2 · bloqués : 1 · prêts : 1 · modifié le" in headline
 
 
 def test_edit_that_restates_a_link_does_not_reset_its_blocked_since_date() -> None:
@@ -272,7 +272,8 @@ def test_child_with_an_outside_blocker_shows_as_waiting_until_the_blocker_is_clo
     harness.comment("tom", "WAZAA#31", "Part of #29")
     harness.comment("tom", "WAZAA#31", "Depends on FLUENCE#20")
     harness.run_until_idle()
-    assert "0 of 1 done · 1 waiting · 1 ready" in harness.list_roll_up_texts("WAZAA#29")[0]
+    assert "0 of 1 done · 1 blocked · changed" in harness.list_roll_up_texts("WAZAA#29")[0]
+    assert "Not in the total: 1 blocker outside the plan" in harness.list_roll_up_texts("WAZAA#29")[0]
 
     harness.act(acts.CloseIssue("anna", parse_issue_name("FLUENCE#20").repo, 20))
     harness.run_until_idle()

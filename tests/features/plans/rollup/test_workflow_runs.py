@@ -48,7 +48,7 @@ def test_a_failing_workflow_shows_until_it_passes_or_the_pull_request_changes() 
     run = ran(harness, change, "failure")
     (text,) = harness.list_roll_up_texts("WAZAA#29")
     link = f"[CI](https://github.com/gerivdb/WAZAA/actions/runs/{run})"
-    assert "0 of 1 done · 1 in progress · changed" in text
+    assert "0 of 1 done · 1 in review · changed" in text
     assert f" Retry · {link}\n" in text.partition(FAILING)[2]
 
     ran(harness, change, "cancelled")
@@ -161,7 +161,7 @@ def test_failing_workflow_of_a_merely_related_pull_request_is_listed_in_a_french
     run = ran(harness, pull(harness, "Relates to #29"), "failure")
     (text,) = harness.list_roll_up_texts("WAZAA#29")
 
-    assert "· en cours : 1 · modifié" in text
+    assert "· en revue : 1 · modifié" in text
     assert "**Workflows en échec**\n\n- [WAZAA\\#" in text
     assert f" Retry · [CI](https://github.com/gerivdb/WAZAA/actions/runs/{run})\n" in text
 

@@ -252,7 +252,7 @@ def test_roll_up_follows_a_suggested_item_that_is_dropped():
 def test_task_counts_once_with_the_item_that_was_confirmed_for_it(item):
     harness = start_with_plan("## Tasks\n- [ ] Mail invoices\n- [ ] Store gift cards\n")
     suggest(harness, item, passage="Mail invoices")
-    assert "0 of 2 done · 2 open tasks" in read_roll_up(harness)
+    assert "0 of 2 done · 2 not filed yet" in read_roll_up(harness)
 
     command(harness, f"/ecos confirm {item}")
     assert "0 of 2 done" in read_roll_up(harness)
@@ -260,4 +260,4 @@ def test_task_counts_once_with_the_item_that_was_confirmed_for_it(item):
     assert "Mail invoices" not in read_roll_up(harness)
 
     command(harness, "/ecos undo")
-    assert "0 of 2 done · 2 open tasks" in read_roll_up(harness)
+    assert "0 of 2 done · 2 not filed yet" in read_roll_up(harness)

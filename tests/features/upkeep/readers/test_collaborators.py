@@ -57,7 +57,7 @@ def test_rollup_shows_an_issue_of_another_private_repository_until_collaborators
     harness = start()
     first = next(deed for deed in harness.iter_app_writes() if deed.kind == "comment-created")
     assert TITLE in first.content
-    assert "1 waiting" in first.content
+    assert "1 blocked" in first.content
     assert not list_warnings(harness)
 
     set_access(harness, "tom", "core")
