@@ -23,7 +23,7 @@ HANDLED = {
 
 
 def audit_deliveries(evidence: Evidence, discrepancies: Discrepancies) -> int:
-    """Count the deliveries that ecos must handle. One that is not in the ledger is lost."""
+    """Count the deliveries that ecos must handle. One that is not in the database is lost."""
     book, prefix = evidence.book, f"{evidence.scene.app_id}:"
     ignored = {one.key for one in evidence.file.entries if one.kind == "reconciled"}
     expected = {
@@ -34,11 +34,11 @@ def audit_deliveries(evidence: Evidence, discrepancies: Discrepancies) -> int:
     for cause, event in expected.items():
         if cause not in book.received:
             label = f"{event.event} {event.action or ''}".strip()
-            discrepancies.missing(f"delivery {cause} ({label}), {_fate(event)}, is not in the ledger")
+            discrepancies.missing(f"delivery {cause} ({label}), {_fate(event)}, is not in the database")
     for cause in book.received:
         guid = cause.removeprefix(prefix)
         if cause.startswith(prefix) and guid not in evidence.journal.events:
-            discrepancies.wrong(f"the ledger holds delivery {cause}, which nobody sent")
+            discrepancies.wrong(f"the database has delivery {cause}, which nobody sent")
     for cause in book.twice:
         discrepancies.too_many(1, f"delivery {cause} was taken for new twice")
     return len(expected)

@@ -25,11 +25,11 @@ def audit_changes(evidence: Evidence, discrepancies: Discrepancies) -> int:
     for subject, at, effect in expected:
         if newest.get(subject, 0) < at - at % 1_000:  # GitHub's times are whole seconds
             where = evidence.spell((effect["repo"], effect["number"]))
-            discrepancies.missing(f"{effect['kind']} by {effect['by']} on {where} is not in the ledger")
+            discrepancies.missing(f"{effect['kind']} by {effect['by']} on {where} is not in the database")
     prefix = f"{evidence.scene.app_id}:"
     for cause in evidence.book.received:
         if cause.startswith(prefix):
-            discrepancies.wrong(f"the ledger holds delivery {cause}, though ecos gets no webhooks")
+            discrepancies.wrong(f"the database has delivery {cause}, though ecos gets no webhooks")
     for cause in evidence.book.twice:
         discrepancies.too_many(1, f"change {cause} was taken for new twice")
     return len(expected)

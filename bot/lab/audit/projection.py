@@ -1,7 +1,7 @@
 """The result of a run of a story, for comparison with another run: what people see, and the state of ecos.
 
 It leaves out only what may differ between runs with the same result: ids, times, the order among equals, and how far
-the preflight in a proposal had got when a person approved it.
+the preflight in a draft had got when a person approved it.
 """
 
 import re

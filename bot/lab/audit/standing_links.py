@@ -94,7 +94,7 @@ class Standing:
         return [proofs[link] for proofs in self.proofs.values() if link in proofs]
 
     def confirmed(self) -> frozenset[Link]:
-        """Links that somebody with triage rights or more stated or confirmed, except in overruled texts."""
+        """Links that somebody with triage access or more stated or confirmed, except in overruled texts."""
         by_link = defaultdict[Link, list[Proof]](list)
         for proofs in self.proofs.values():
             for link, proof in proofs.items():

@@ -103,7 +103,7 @@ class Cast:
 
     async def _token(self, agent: str) -> str:
         if find_agent_by_name(agent, self.stage.run.bot.state) is None:
-            raise UserMistake(f"{agent} is no agent: add it to `agents` of the story's policy")
+            raise UserMistake(f"{agent} is no agent: add it to `agents` of `policy` in the story")
         token = get_operator_token_path(self.stage.bot.settings.data_dir).read_text("utf-8").strip()
         operator = self.stage.client(token)
         with suppress(UserMistake):

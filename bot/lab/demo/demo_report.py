@@ -117,7 +117,7 @@ def reckon(
         lost = (*failures, f"the log cannot be read: {unreadable}")
         return DemoReport(NO_BOOKS, StateHash(""), lost, 0, 0, _aftermath(stage, lost))
     if folded != compute_state_hash(stage.run.bot.state):
-        failures = (*failures, "the ledger does not fold to the state that the bot is in")
+        failures = (*failures, "the database does not fold to the state that the bot is in")
     different = () if calm is None else differences(calm, wild)
     aftermath = _aftermath(stage, different)
     failures = (*failures, *audited.failures, *different)

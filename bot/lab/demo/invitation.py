@@ -41,7 +41,7 @@ def invitation(world: World, policy: Policy, url: str, folder: Path) -> str:
         f"{_reader(folder, 'ready')}\n"
         f"{_reader(folder, 'brief')}\n"
         "Or type  /ecos split  (proposes the issues that the plan lacks; /ecos approve files them)\n"
-        "Or type  /ecos research --papers-sync --domain multi-agent-systems  (arXiv and Crossref are stand-ins)\n"
+        "Or type  /ecos research --papers-sync --domain multi-agent-systems  (arXiv and Crossref are simulated)\n"
         f"Next     {format_program_invocation()} demo --story agents  (agents and people share a plan; you can join)\n"
         "Ctrl-C ends it."
     )

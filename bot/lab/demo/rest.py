@@ -40,7 +40,7 @@ def asleep(bot: Bots, box: shell.Sandbox) -> bool:
 
 
 def unseen_thumbs(bot: wiring.Bot, world: World) -> bool:
-    """Whether a proposal has a 👍 or 👎 that the bot has not read yet: GitHub sends no webhook for it."""
+    """Whether a draft has a 👍 or 👎 that the bot has not read yet: GitHub sends no webhook for it."""
     return any(
         draft.comment is not None and _is_unseen(one, draft.item.repo, bot)
         for draft in OPEN_DRAFTS.of(bot.state).values()

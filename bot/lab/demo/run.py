@@ -194,8 +194,8 @@ class DemoRun:
         name = f"{self.world.store.repositories[draft.item.repo].name}#{draft.item.number}"
         progress = compute_draft_progress(draft)
         if progress.stage is DraftStage.STARTING:
-            return f"Waiting for CrewAI to start, for a proposal in {name}…"
-        return f"Waiting for the model, for a proposal in {name} (call {progress.calls})…"
+            return f"Waiting for CrewAI to start, for a draft in {name}…"
+        return f"Waiting for the model, for a draft in {name} (call {progress.calls})…"
 
     def _still(self) -> str:
         state = self.run.bot.state

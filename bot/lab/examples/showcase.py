@@ -31,7 +31,7 @@ PLAN = Stop(
 )
 GATE = Stop("gate", "A pull request that is held", "Merge FLUENCE#47, which it waits for, and its check passes.")
 DRAFT = Stop(
-    "draft", "A proposal to approve", "It compares a plan with its issues. A thumbs-up adds it to the description."
+    "draft", "A draft to approve", "It compares a plan with its issues. A thumbs-up adds it to the description."
 )
 DASHBOARD = Stop(
     "dashboard", "The dashboard", "Forecasts for five plans, and agents at work. Sign in as gerivdb for more."
@@ -55,8 +55,8 @@ def invitation(stage: DemoRun) -> str:
         f"1. Open {url}/{START.name}, sign in as {VISITOR}, and press Approve.\n"
         "   An agent has split one sentence into three issues, in three repositories.\n"
         "2. Answer an agent's question. When all three are ready, press Review the plan.\n"
-        "3. One is worth a look. Click the number of line 3 in limits.py; send a remark.\n"
-        "4. When the agent has mended it, press Merge. ecos also moves Gateway's pin.\n"
+        "3. One is worth a look. Click the number of line 3 in limits.py; send feedback.\n"
+        "4. When the agent has fixed it, press Merge. ecos also moves Gateway's pin.\n"
     )
     batch = (
         "- Change all 22 repositories. Then approve, review and merge on the dashboard:\n"
@@ -121,8 +121,8 @@ async def load(stage: DemoRun, acts: Sequence[StoryAct]) -> GuidedPlan | None:
     stage.clock.run()
     if guided:
         await guided.propose()
-        proposal = guided.find_draft()
-        page = f"/drafts/{proposal}" if proposal else "/"
+        draft = guided.find_draft()
+        page = f"/drafts/{draft}" if draft else "/"
         start = [replace(START, address=f"{stage.run.dashboard}/sign-in?next={page}")]
     world.tour = Tour((*start, plan, gate, draft, dashboard))
     return guided

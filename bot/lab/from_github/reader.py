@@ -60,10 +60,10 @@ class Reader:
     def comment_on_line(self, pull: Issue, place: Annotation, body: str) -> None:
         name = name_of(self._store, pull.at)
         ref = ref_named(name)
-        remark = acts.Review(
+        feedback = acts.Review(
             self.login, ref.repo, ref.number, body, at_line=True, path=place.path, line=place.start_line
         )
-        self.written.add(self.lab.act(remark).id)
+        self.written.add(self.lab.act(feedback).id)
         self.tell(f"{self.login} writes at {place.path}:{place.start_line} of {name}: {body}")
 
 

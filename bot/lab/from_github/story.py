@@ -24,7 +24,7 @@ SCRIPTED = (
     "The git repositories and their tests are real, and so are the three replicas and the two runners."
 )
 ANSWER = "Three years."
-REMARK = "Shipping must stay free from 50."
+FEEDBACK = "Shipping must stay free from 50."
 GLANCE_SECONDS = 0.2
 
 
@@ -80,8 +80,8 @@ class FromGitHub:
         self._tell(f"{USER} has opened {self.plan}: {self._example['sentence']}")
         self._marie.comment(self.plan, "/ecos split")
         await self._wait_until(lambda: self._lab.comments(self.plan)[1:])
-        proposal = self._lab.comments(self.plan)[1]
-        self._marie.comment(self.plan, copy_command("/ecos approve --together", proposal))
+        draft = self._lab.comments(self.plan)[1]
+        self._marie.comment(self.plan, copy_command("/ecos approve --together", draft))
 
     async def kill_leader_when(self, condition: Callable[[], object]) -> None:
         await self._wait_until(lambda: condition() and self._group.up)
@@ -101,7 +101,7 @@ class FromGitHub:
         return read_rollup(self._lab, self.plan)
 
     async def ask_for_changes(self, review: str) -> None:
-        """Remark on the weakened test at its line, and drop the work that the reviewer objects to."""
+        """Comment on the weakened test at its line, and drop the work that the reviewer objects to."""
         lab = self._lab
         [doubtful] = (issue for issue in self._example["issues"] if "mistake" in issue)
         [unwanted] = (issue for issue in self._example["issues"] if "objection" in issue)
@@ -115,8 +115,8 @@ class FromGitHub:
         [(pull, check)] = doubts
         self._tell(f"{REVIEWER} opens the neutral check: {check.output.title}")
         repair = copy_command("/ecos repair", f"{check.output.summary}\n{check.output.text}")
-        remark = f"{repair} {self._translations.get(REMARK, REMARK)}"
-        self._paul.comment_on_line(pull, check.output.annotations[0], remark)
+        feedback = f"{repair} {self._translations.get(FEEDBACK, FEEDBACK)}"
+        self._paul.comment_on_line(pull, check.output.annotations[0], feedback)
         self._marie.comment(self.plan, f"{copy_command('/ecos drop', review)} {find_issue(lab, unwanted['title'])}")
 
     def merge(self, review: str) -> None:

@@ -95,7 +95,7 @@ def shop(
     trust = [[f"{OWNER}/{one}" for one in names]] if names[1:] else []
     usual_keys = {"owners": [OWNER], "adopted": [OWNER], "trust": trust, "agent_rules": {"label": False}}
     keys = json.dumps({**usual_keys, **(policy or {})})
-    return Story(OWNER, Instant(0), ecosystem, (), (), parse_document(keys, "the policy"))
+    return Story(OWNER, Instant(0), ecosystem, (), (), parse_document(keys, "ecosystem.yml"))
 
 
 @dataclass(slots=True)

@@ -24,7 +24,7 @@ SCRIPTED = (
     "The agents, CI and marie are scripted, GitHub is simulated, and waits for checks are skipped.\n"
     "The git repositories and their tests are real, and so are ecos, `ecos run` and `ecos merge`."
 )
-WISH = "Round half to even."
+FEEDBACK = "Round half to even."
 CHANGE = {"rounding.py": 'ROUNDING = "half to even"\n'}
 ANNOUNCEMENT = "ecos adds a commit that requires"
 GLANCE_SECONDS = 0.1
@@ -124,14 +124,17 @@ class Together:
     async def _request_change(self) -> None:
         """Ask at the pull request that all others were built on, and wait until each has been tested again."""
         first_pull = self._name(self._get_pull(self._library))
-        self.tell(f"{USER} writes at {first_pull}: /ecos repair {WISH}")
-        self.lab.comment(first_pull, f"/ecos repair {WISH}")
+        self.tell(f"{USER} writes at {first_pull}: /ecos repair {FEEDBACK}")
+        self.lab.comment(first_pull, f"/ecos repair {FEEDBACK}")
         await self._work_until(self._is_change_tested)
 
     def _is_change_tested(self) -> bool:
         """Tell whether each repository has passed its tests since the change began, and none is due again."""
         asked = [
-            start.at for issue in self._issues for start in self.lab.scripts.starts(issue)[1:] if WISH in start.prompt
+            start.at
+            for issue in self._issues
+            for start in self.lab.scripts.starts(issue)[1:]
+            if FEEDBACK in start.prompt
         ]
         if not asked:
             return False

@@ -164,7 +164,7 @@ def test_audit_counts_acknowledged_webhook_missing_from_ledger_as_lost(played: P
     played.rewrite(unheard)
 
     assert played.audit().lost == 1
-    assert f"{guid} (issues opened), answered 202, is not in the ledger" in format_audit_failures(played)
+    assert f"{guid} (issues opened), answered 202, is not in the database" in format_audit_failures(played)
 
 
 def test_audit_detects_undelivered_webhook_missing_from_ledger(played: PlayedStory) -> None:
@@ -173,7 +173,7 @@ def test_audit_detects_undelivered_webhook_missing_from_ledger(played: PlayedSto
 
     played.rewrite(lambda lines: [told, *lines])
 
-    assert "(issues opened), never delivered, is not in the ledger" in format_audit_failures(played)
+    assert "(issues opened), never delivered, is not in the database" in format_audit_failures(played)
 
 
 def test_audit_ignores_ping_event_missing_from_ledger(played: PlayedStory) -> None:

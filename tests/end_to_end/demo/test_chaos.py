@@ -53,7 +53,7 @@ def test_chaos_demo_matches_a_fault_free_run_for_several_seeds(seed: int) -> Non
 FAILURE_BY_SABOTAGE = {
     "drop-comment": "and was never written",
     "double-comment": "shows 2 times",
-    "lose-delivery": "is not in the ledger",
+    "lose-delivery": "is not in the database",
     "wrong-link": "which does not name it",
     "lying-disk": "",  # what it leaves may be anything from nothing to a torn file
 }

@@ -120,8 +120,8 @@ def test_demo_says_that_it_waits_for_crewai_and_then_for_a_slow_model(monkeypatc
             first_notices = [*islice((notice for notice, _ in groupby(notices)), 2)]
 
     assert first_notices == [
-        "Waiting for CrewAI to start, for a proposal in docs#8…\n",
-        "Waiting for the model, for a proposal in docs#8 (call 1)…\n",
+        "Waiting for CrewAI to start, for a draft in docs#8…\n",
+        "Waiting for the model, for a draft in docs#8 (call 1)…\n",
     ]
 
 

@@ -164,7 +164,7 @@ def test_polled_agents_story_finishes_without_failures_or_duplicates() -> None:
 FAILURE_BY_SABOTAGE = {
     "drop-comment": "and was never written",
     "double-comment": "shows 2 times",
-    "lose-delivery": "comment-created by anna on octo/docs#3 is not in the ledger",
+    "lose-delivery": "comment-created by anna on octo/docs#3 is not in the database",
     "wrong-link": "which does not name it",
 }
 

@@ -1,1 +1,1 @@
-"""Stand-ins for arXiv and Crossref: their formats, pages, errors and rate limits, over a small catalogue."""
+"""Fakes of arXiv and Crossref: their formats, pages, errors and rate limits, over a small catalogue."""

@@ -1,4 +1,4 @@
-"""The papers that the stand-ins know."""
+"""The papers that the fakes know."""
 
 import re
 import unicodedata

@@ -1,4 +1,4 @@
-"""Routes a request to a stand-in, unless it comes too early or a fault is planned."""
+"""Routes a request to a fake, unless it comes too early or a fault is planned."""
 
 from collections import deque
 from collections.abc import Iterator, Sequence

@@ -42,7 +42,7 @@ _DRAFT_COMMANDS = (
 _OPINIONS = (*4 * ("/ecos approve",), "/ecos reject", "/ecos drafts")
 _THUMBS = ("+1", "+1", "+1", "-1")
 _TIMEOUT = 60
-"""The most seconds that somebody waits for a proposal."""
+"""The most seconds that somebody waits for a draft."""
 _BODIES = (
     "A plan.\n\n- [ ] Network protocols: FLUENCE#20\n- [ ] A chore",
     "A plan.\r\n\r\n- [x] Network protocols: FLUENCE#20",
@@ -120,27 +120,27 @@ class People:
         return acts.Comment(who, where.repo, where.number, text)
 
     def _about_drafts(self) -> acts.Act:
-        """Ask for a draft of the plan; later somebody reacts to the proposal."""
+        """Ask for a draft of the plan; later somebody reacts to the draft."""
         self._timeline.after(SECOND, self._judge, self._dice.between(5, _TIMEOUT))
         return acts.Comment(self._somebody(), *_PLAN, self._dice.choice(_DRAFT_COMMANDS))
 
     def _judge(self, timeout: int) -> None:
-        """React to a new proposal, or comment. If there is none for ``timeout`` seconds, comment anyway."""
-        proposal = self._proposal()
-        if timeout and proposal is None:
+        """React to a new draft, or comment. If there is none for ``timeout`` seconds, comment anyway."""
+        draft = self._draft()
+        if timeout and draft is None:
             self._timeline.after(SECOND, self._judge, timeout - 1)
-        elif proposal is not None and self._dice.chance(0.4):
-            self._judged = proposal
-            self._do(acts.React(self._somebody(), proposal, self._dice.choice(_THUMBS)))
+        elif draft is not None and self._dice.chance(0.4):
+            self._judged = draft
+            self._do(acts.React(self._somebody(), draft, self._dice.choice(_THUMBS)))
         else:
-            self._judged = proposal or self._judged
+            self._judged = draft or self._judged
             self._do(acts.Comment(self._somebody(), *_PLAN, self._dice.choice(_OPINIONS)))
 
-    def _proposal(self) -> CommentId | None:
+    def _draft(self) -> CommentId | None:
         store = self._github.world.store
         bot = (one for one in store.comments.values() if one.author == store.app.user)
-        proposals = [one.id for one in bot if "/ecos approve " in one.body]
-        newest = max(proposals, default=self._judged)
+        drafts = [one.id for one in bot if "/ecos approve " in one.body]
+        newest = max(drafts, default=self._judged)
         return newest if newest > self._judged else None
 
     def _somebody(self) -> str:
