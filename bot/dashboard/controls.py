@@ -90,7 +90,7 @@ def list_entry_controls(entry: Entry, viewer: Viewer) -> list[Control]:
         case NeedKind.RECURRING_CHANGE:
             return [_build_control(Operation.END_RECURRING_CHANGE, item, viewer)]
         case NeedKind.STALLED:
-            return [*_iter_turn_controls(entry.turns[0], viewer)]
+            return [*iter_turn_controls(entry.turns[0], viewer)]
     return []
 
 
@@ -129,7 +129,7 @@ def _iter_fault_controls(signal: AwarenessSignal, viewer: Viewer) -> Iterator[Co
         yield _build_control(Operation.EDIT_COMMANDS, failed_item, viewer)
 
 
-def _iter_turn_controls(turn: Turn, viewer: Viewer) -> Iterator[Control]:
+def iter_turn_controls(turn: Turn, viewer: Viewer) -> Iterator[Control]:
     """Yield the controls of a person's turn. A remedy on the runner's machine or in a file has none."""
     work = viewer.audience.work
     state = viewer.audience.state

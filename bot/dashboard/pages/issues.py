@@ -4,6 +4,7 @@ from typing import TypedDict
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import IssueId, Permission
+from bot.dashboard.controls import Control, Operation, iter_turn_controls, select_usable_controls
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.issue.description import has_section_edited_on_github, render_description
 from bot.dashboard.issue.labels import LabelNames
@@ -48,6 +49,7 @@ from bot.state.feature_tables.plan_feedback import list_early_feedback
 from bot.state.feature_tables.repair_causes import find_issue_for_repair, list_open_repair_requests
 from bot.state.feature_tables.repairs import get_right_to_ask, is_persons_pull
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
+from bot.text.advice import fit_on_one_line, get_fact, list_command_lines
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.markdown.strip import strip_markdown
 from bot.work.plan import is_finished_plan
@@ -59,6 +61,16 @@ from bot.work.suggestions import find_wholes, list_newest_suggestions
 from bot.work.texts import render_reason
 
 _REVIEW_CAUSES = (TurnCause.REVIEW, TurnCause.CHECKS_PENDING)
+_CAUSES_WITH_OWN_CONTROL = (
+    TurnCause.QUESTION,
+    TurnCause.NO_CHANGE,
+    TurnCause.DROP_PROPOSED,
+    TurnCause.UNREPAIRED,
+    TurnCause.DROPPED,
+    TurnCause.PROPOSAL,
+)
+"""The causes for which another part of the page has the control, such as the box for an answer, or Unlink."""
+_OPERATIONS_IN_HEADER = (Operation.RUN, Operation.SPLIT)
 
 
 class ShownText(TypedDict):
@@ -82,6 +94,15 @@ class ClosingPullRow(TypedDict):
     longest: int
 
 
+class TurnAdvice(TypedDict):
+    """What happens next at an issue, as its page shows it."""
+
+    fact: str
+    commands: list[str]
+    """The labelled commands for what no page can do."""
+    controls: list[Control]
+
+
 class IssuePage(ShownText):
     status: str
     reasons: list[str]
@@ -98,6 +119,7 @@ class IssuePage(ShownText):
     similar: list[SimilarRow]
     reverts: list[RevertRow]
     turn: TurnDescription | None
+    turn_advice: TurnAdvice | None
     is_plan: bool
     can_be_closed: bool
     buttons: StartButtons
@@ -141,7 +163,9 @@ async def _show_issue(viewer: Viewer, request: Request) -> IssuePage:
     details = await describe_run(viewer, parts, item) if item in AGENT_RUNS.of(audience.state) else None
     # An edit after the request withdraws the approval, and Run then asks for it again.
     is_withdrawn = is_requested and await _needs_approval(viewer, item, parts)
-    turn = await run_in_thread(_describe_turn, viewer, item)
+    turn, advice = await run_in_thread(_describe_turn, viewer, item)
+    if advice:
+        advice["controls"] = await select_usable_controls(advice["controls"], viewer, parts)
     shown_text = _describe_text(viewer, item, with_note=False)
     (found,) = await parts.get_shared(SimilarItemFinder).find((item,), viewer)
     return {
@@ -159,6 +183,7 @@ async def _show_issue(viewer: Viewer, request: Request) -> IssuePage:
         "reasons": [strip_markdown(reason) for reason in reasons],
         "reverts": describe_reverts(item, audience, language),
         "turn": turn,
+        "turn_advice": advice,
         "awaits_review": turn is not None and turn["cause"] in _REVIEW_CAUSES,
         "opens_review": request.query.get("then") == "review" and work.is_open(item),
         "is_plan": item in work.masters,
@@ -187,10 +212,22 @@ def _read_early_feedback(viewer: Viewer, item: IssueId) -> list[str]:
     return [reveal_hidden_characters(text) for text in texts if text]
 
 
-def _describe_turn(viewer: Viewer, item: IssueId) -> TurnDescription | None:
+def _describe_turn(viewer: Viewer, item: IssueId) -> tuple[TurnDescription | None, TurnAdvice | None]:
+    """Describe what happens next at ``item``. The advice has the controls for a viewer with all access."""
     audience = viewer.audience
     finder = TurnFinder(audience.work, viewer.live)
-    return describe_turn(item, finder, audience, audience.state.policy.language)
+    description = describe_turn(item, finder, audience, audience.state.policy.language)
+    if description is None or (turn := finder.find_turn(item)) is None:
+        return None, None
+    controls = [*iter_turn_controls(turn, viewer)]
+    has_control = bool(controls) or turn.cause in _CAUSES_WITH_OWN_CONTROL
+    words = description["words"]
+    advice = TurnAdvice(
+        fact=get_fact(words),
+        commands=[] if has_control else list_command_lines(words),
+        controls=[control for control in controls if control.operation not in _OPERATIONS_IN_HEADER],
+    )
+    return description | {"words": fit_on_one_line(words)}, advice
 
 
 async def _show_text_to_approve(viewer: Viewer, request: Request) -> ApprovalPage:

@@ -244,7 +244,7 @@ async def test_user_finishes_a_plan_through_the_dashboard_of_an_installed_wheel(
 
         (first,) = await up.until(lambda: laptop.list_pulls("core"))
         wish = ("textbox", "What should the agent change", "Store the weight too.")
-        await browser.visit("issues/noor/core/2", wish, ("button", "Request changes"))
+        await browser.visit("issues/noor/core/2", wish, ("button", "Send feedback"))
         await up.says(f"updated noor/core#{first.at.number}")
         assert "Store the weight too." in laptop.scripts.starts("noor/core#2")[-1].prompt
         assert laptop.list_pulls("app") == []
