@@ -4,13 +4,16 @@
 
     EcosError
     ├── UserMistake      somebody asked for what cannot be done  → one friendly reply
-    ├── Misconfigured    the operator's settings are wrong       → refuse to start, name the setting
+    ├── Misconfigured    the settings are wrong                  → refuse to start, name the setting
     ├── Outage           GitHub, disk or network does not work   → try again later, nothing is lost
     │   └── OperationFailed  the bot has failed at one call      → try a few times, then give that work up
     └── BrokenInvariant  a condition that must hold does not     → stop with an error, never act on it
 
 Raise the most specific type; never swallow an error. This file imports nothing of the project.
 """
+
+START_ADVICE = "start it with `ecos up`, or on a server with `ecos serve`"
+"""What to do about a bot that does not answer, where its kind of installation is not known."""
 
 
 class EcosError(Exception):

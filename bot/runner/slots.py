@@ -340,7 +340,7 @@ class AgentRunner:
             await wait_for(end_task, SHUTDOWN_TIMEOUT_SECONDS)
         except TimeoutError:
             self._report_notice(
-                f"{attempt.spec.item} was not given back: the next runner here resumes it, or its claim expires"
+                f"{attempt.spec.item} was not released: the next runner here resumes it, or its claim expires"
             )
         finally:
             await cancel_and_wait(end_task, stopping_task)

@@ -120,8 +120,8 @@ class Context(Arguments, frozen=True):
     ] = 16_000
     untrusted: Annotated[
         bool,
-        Meta(description="add texts of people without rights"),
-        CommandLineOption("Also include the texts of people without triage rights."),
+        Meta(description="add texts of people without access"),
+        CommandLineOption("Also include the texts of people without triage access."),
     ] = False
 
 
@@ -328,7 +328,9 @@ class AgentRow(Struct, frozen=True):
     ] = ()
     user: Annotated[
         str | None,
-        CommandLineOption("The GitHub user whose rights the agent gets, once that user confirms it.", "LOGIN", "--as"),
+        CommandLineOption(
+            "The GitHub user whose permissions the agent gets, once that user confirms it.", "LOGIN", "--as"
+        ),
     ] = None
     bot: Annotated[
         str | None,

@@ -53,6 +53,8 @@ class RunRow(Struct, frozen=True, kw_only=True, rename={"repairs": "turns"}):
     """The part of ``dollars`` that reviews have used."""
     activity: Activity | None = None
     """What the program of the running attempt is doing now."""
+    last_attempt: int = 0
+    """The number of the newest attempt. Unlike ``attempts``, it counts repairs and what counts against no limit."""
 
 
 class ProfileRow(Struct, frozen=True, kw_only=True):
@@ -83,6 +85,8 @@ class ProfileRow(Struct, frozen=True, kw_only=True):
     """Whether its agent plans a split now."""
     reviewing: int = 0
     """The number of reviews that its agent does now."""
+    reviewing_own: int = 0
+    """How many of these are of its own attempts, which ``running`` counts too."""
     review_seconds: float = 0
     """The part of ``seconds`` that reviews have used."""
     review_dollars: float = 0

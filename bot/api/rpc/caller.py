@@ -13,7 +13,7 @@ from bot import __version__
 from bot.api.arguments import get_wait_seconds
 from bot.api.operation import Operation
 from bot.api.rpc.versions import VERSION_MEMBER, explain_other_version, name_client, needs_same_version, parse_version
-from bot.basics.errors import EcosError, Misconfigured, OperationFailed, Outage, UserMistake
+from bot.basics.errors import START_ADVICE, EcosError, Misconfigured, OperationFailed, Outage, UserMistake
 from bot.basics.vocabulary import Duration
 from bot.config.messaging import INSTANCE_HEADER
 from bot.messaging import jsonrpc
@@ -52,7 +52,7 @@ class Unreachable(Outage):
 
     def __init__(self, address: BotAddress, error: Exception, *, sent: bool = True, advice: str = "") -> None:
         reason = str(error) or type(error).__name__
-        ending = f": {advice}" if advice else f" ({reason}): does `ecos serve` run?"
+        ending = f": {advice}" if advice else f" ({reason}): {START_ADVICE}"
         super().__init__(f"ecos does not answer at {address.url}{ending}")
         self.may_have_arrived = sent
         """Whether the request may have reached the bot."""

@@ -170,7 +170,7 @@ def _render_team(team: JsonObject, work: str) -> Iterator[OutputBlock]:
     members = team["members"]
     weights = team["weights"]
     if not members:
-        yield f"No team for {work}: nobody has rights, a skill and capacity for any."
+        yield f"No team for {work}: nobody has access, a skill and capacity for any."
         yield "`ecos crewai --assign-tasks` gives the reason for each."
         return
     yield f"A team of {len(members)} for {work}, from {format_count(team['candidates'], 'candidate')}"
@@ -266,7 +266,7 @@ MODES: tuple[CrewaiMode, ...] = (
     CrewaiMode("--assign-tasks", "Match ready items with agents and people.", assign_tasks, ASSIGN_TASKS_OPTIONS),
     CrewaiMode(
         "--monitor-performance",
-        "Report how the work went, from the ledger.",
+        "Report how the work went, from the database.",
         performance.report_performance,
         performance.OPTIONS,
     ),

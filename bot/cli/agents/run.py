@@ -56,7 +56,7 @@ from bot.toolchains.project_command import ProjectCommand
 
 SUBCOMMANDS = (*CONTROL_COMMANDS, tests_command)
 STOPPING_MESSAGE = "Stopping the agents. Their work is kept. Press Ctrl-C again to exit without giving the issues back."
-_SANDBOX_STOPPING_MESSAGE = "Stopping the agents. Their work is deleted with the practice."
+_SANDBOX_STOPPING_MESSAGE = "Stopping the agents. Their work is deleted with the sandbox."
 EXIT_OK = 0
 EXIT_FAILED = 1
 EXIT_INTERRUPTED = 130

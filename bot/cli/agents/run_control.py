@@ -38,6 +38,7 @@ from bot.runner.folder import Folder
 from bot.runner_api import runs
 from bot.runner_api.operations import LIST, SET
 from bot.runner_api.run_listing import List, ProfileRow, RunRow, Set
+from bot.text.advice import indent_commands
 
 _HELP_BY_LIMIT = {
     "slots": "The most agents that each runner runs at a time.",
@@ -77,7 +78,7 @@ def status_command(environment: Mapping[str, str]) -> None:
         for line in _render_profile(row, scripts, is_sandbox=is_in_sandbox(environment))
     )
     start = SANDBOX_COMMAND if is_in_sandbox(environment) else "ecos run"
-    print_safe_text("\n".join(lines) or f"No runner has started yet: `{start} --agent PROFILE` starts one.")
+    print_safe_text("\n".join(lines) or f"No runner has started yet.\n  Start one: `{start} --agent PROFILE`")
     if listing.runs:
         print_safe_text("")
         with_reviews = any(row.review_seconds for row in listing.runs)
@@ -96,16 +97,17 @@ def _find_scripts(environment: Mapping[str, str]) -> set[str]:
 
 def _render_profile(row: ProfileRow, scripts: Container[str] = (), *, is_sandbox: bool = False) -> Iterator[str]:
     """Yield the lines that show a profile's state, its use today and its limits."""
-    state = "paused" if row.paused else f"{row.running} running"
-    if row.reviewing:
-        state += f", {row.reviewing} reviewing"
+    state = "paused" if row.paused else f"{row.running - row.reviewing_own} running"
+    # The planning of a split is booked as a review.
+    if (reviewing := row.reviewing - row.is_planning) > 0:
+        state += f", {reviewing} reviewing"
     limits = (
         f"{name.replace('_', '-')} {value:g}" for name, value in to_plain(row.limits).items() if value is not None
     )
     cost = f", {_format_cost(row)}" if row.dollars else ""
     yield f"{row.name}: {state}{', and planning a split' if row.is_planning else ''}"
     if row.obstacle:
-        yield f"  {localize_times(row.obstacle)}"
+        yield from (f"  {line}" for line in indent_commands(localize_times(row.obstacle)).split("\n"))
     yield f"  today: {format_count(row.attempts, 'attempt')}, {row.seconds / 60:.0f} min{cost}"
     if row.review_seconds:
         yield f"  of which reviews: {_format_reviews(row)}"
@@ -113,8 +115,8 @@ def _render_profile(row: ProfileRow, scripts: Container[str] = (), *, is_sandbox
     if row.reached_daily_limit:
         option = row.reached_daily_limit.replace("_", "-")
         yield (
-            f"  limit reached: {option}. No agent starts before midnight UTC, "
-            f"unless you raise it with `ecos run set {row.name} --{option} N`."
+            f"  limit reached: {option}. No agent starts before midnight UTC.\n"
+            f"    Raise it: `ecos run set {row.name} --{option} N`"
         )
     yield f"  runner: {_describe_runner_state(row, is_script=row.name in scripts, is_sandbox=is_sandbox)}"
 
@@ -127,14 +129,14 @@ def _describe_runner_state(row: ProfileRow, *, is_script: bool, is_sandbox: bool
     if row.review_seconds and not (row.attempts or row.is_asking):
         return "not connected. Reviews need no runner of their own."
     if not row.is_asking and is_sandbox:
-        return "at rest." if is_script else f"not connected. `{SANDBOX_COMMAND} --agent {row.name}` starts it anew."
+        return "idle" if is_script else f"not connected\n    Start it anew: `{SANDBOX_COMMAND} --agent {row.name}`"
     if not row.is_asking:
         command = f"`ecos run` with the token of {row.name}" if row.has_token else f"`ecos run --agent {row.name}`"
         if is_script:
-            return f"at rest. `ecos up` starts this script when it has work. Without `ecos up`, run {command}."
-        return f"not connected. If you have not started one, run {command}."
+            return f"idle. `ecos up` starts this script when it has work.\n    Start it without `ecos up`: {command}"
+        return f"not connected\n    Start one: {command}"
     if row.obstacle or row.reached_daily_limit:
-        return "connected, but held up for the reason above"
+        return "connected, but blocked for the reason above"
     return "waits for work"
 
 
@@ -169,9 +171,15 @@ def _describe_run_state(row: RunRow) -> str:
     return f"needs a person: {runs.HOLD_REASON_TEXTS.get(row.needs, last_ending)}" if row.needs else last_ending
 
 
+def _format_attempts(row: RunRow) -> str:
+    """Count the attempts as the dashboard and the run's comment do, where a repair is an attempt too."""
+    repairs = f" ({format_count(row.repairs, 'repair')})" if row.repairs else ""
+    return f"{row.last_attempt}{repairs}"
+
+
 def _format_run_row(row: RunRow, *, with_reviews: bool) -> tuple[str, ...]:
     return (
-        *(row.item, row.profile, str(row.attempts), f"{row.seconds / 60:.0f}"),
+        *(row.item, row.profile, _format_attempts(row), f"{row.seconds / 60:.0f}"),
         _format_cost(row) if row.dollars else "",
         *([_format_reviews(row)] if with_reviews else []),
         row.pull_request or "",

@@ -123,12 +123,12 @@ def _ask_for_approval(issue: InspectedIssue) -> bool:
     author = issue.unapproved.author or "a deleted account"
     body = strip_hidden_text(strip_hidden_markup(issue.unapproved.body))
     text = f"{collapse_whitespace(issue.title)}\n\n{body}".strip()
-    print_safe_text(f"{issue.item} is by {author}. Nobody with triage rights has approved this text:", err=True)
+    print_safe_text(f"{issue.item} is by {author}. Nobody with triage access has approved this text:", err=True)
     print_safe_text(indent(text, "  | ", lambda _: True), err=True)
     if not has_terminal():
         print_safe_text("To approve it, run this command on a terminal.", err=True)
         return False
-    return click.confirm("An agent will follow it, with your rights. Approve it?", err=True)
+    return click.confirm("An agent will follow it, with your permissions. Approve it?", err=True)
 
 
 async def _send_start_request(parts: RunnerParts, issue: InspectedIssue, profile: str) -> None:

@@ -31,6 +31,8 @@ from bot.system.terminal import substitute_program_name
 REFRESH_SECONDS = 0.5
 _RIGHT_MARGIN_COLUMNS = 4
 """The columns that are kept free for the ``^C`` that a terminal prints. If that wraps, rich erases one line too few."""
+_COMMAND_BREAK = "\n" + " " * len("00:00:00    ")
+"""Begins a labelled command below an event, to the right of the times."""
 _COLUMN_NAMES = ("agent", "issue", "attempt", "state", "time", "cost")
 _ENDINGS_WITH_LOG_HINT = (
     *(
@@ -52,8 +54,7 @@ def print_event(redact: Callable[[str], str], reported_causes: ReportedCauses, e
     It uses ``print``, since rich keeps those lines above the live table.
     """
     if event.machine_fault and not reported_causes.record(event.machine_fault) and not wants_json():
-        logs = substitute_program_name(f"`ecos run logs '{event.item}'`")
-        event = replace(event, detail=f"it waits, for the cause above ({logs})")
+        event = replace(event, detail="it waits, for the cause above")
     event = replace(event, detail=redact(event.detail), machine_fault=redact(event.machine_fault))
     print(
         json.dumps(to_json_value(event)) if wants_json() else replace_hidden_characters(_format_event(event)),
@@ -72,13 +73,13 @@ def _format_event(event: RunnerEvent) -> str:
         "started": detail or "the agent started",
         "ended": detail,
     }[event.event]
-    log_hint = (
-        substitute_program_name(f" (`ecos run logs '{event.item}'`)") if event.ending in _ENDINGS_WITH_LOG_HINT else ""
-    )
+    lines = [f"{clock_time}  {event.item}  {description}"]
+    if event.ending in _ENDINGS_WITH_LOG_HINT or event.machine_fault:
+        lines.append(substitute_program_name(f"Log: `ecos run logs '{event.item}'`"))
     if event.item and event.ending in BASE_FAULTS and not event.local_file:
         search = f"ecos run tests {event.item.partition('#')[0]} --ask-agent"
-        log_hint += substitute_program_name(f". If the commands are at fault, `{search}` finds others.")
-    return f"{clock_time}  {event.item}  {description}{log_hint}"
+        lines.append(substitute_program_name(f"Let the agent find commands: `{search}`"))
+    return _COMMAND_BREAK.join(lines)
 
 
 @asynccontextmanager

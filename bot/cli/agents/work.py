@@ -44,7 +44,7 @@ Renderer = Callable[[Any], Iterator[str]]
 
 CLAIM_TIME_FIELDS: Final = ("last_seen", "until")
 TITLES_WITHHELD_NOTE = (
-    "Titles by people without known triage rights are shown only on a terminal: an agent may read this."
+    "Titles by people without known triage access are shown only on a terminal: an agent may read this."
 )
 FOLLOW_OPTION = click.Option(
     ["-f", "--follow"], is_flag=True, help="Keep waiting for new events. This does not keep your claims alive."
@@ -252,7 +252,7 @@ def _render_entry(entry: ToolResult) -> Iterator[str]:
     if "pull_request" in entry and "item" in entry and "ok" not in entry:
         yield f"Finished by {entry['pull_request']}"
     if "joined_pull_requests" in entry:
-        yield f"Joined {' and '.join(entry['joined_pull_requests'])}"
+        yield f"Part of {' and '.join(entry['joined_pull_requests'])}"
     if "last_note" in entry:
         yield from _render_entry(entry["last_note"])
     if entry.get("hunk"):

@@ -67,7 +67,7 @@ class SetupDescription:
 
 
 def describe_setup(environment: Mapping[str, str], folder: Path | None, parties: int | None) -> SetupDescription:
-    """Describe the set-up from the settings, the ledger, the group's files and the running bot.
+    """Describe the set-up from the settings, the database, the group's files and the running bot.
 
     ``folder`` is the folder with the files of a group, if the user named one. Raises Misconfigured.
     """
@@ -124,7 +124,7 @@ def _list_doubts(environment: Mapping[str, str], *, ledger: bool) -> Iterator[De
         reason = "ECOS_APP_ID is not set, so the bot may have other settings than this terminal."
         yield report_unchecked("settings", reason, "Run this with the bot's variables. It needs no secret.")
     if not ledger:
-        yield report_unchecked("ledger", f"There is no ledger in {get_data_dir(environment)}.")
+        yield report_unchecked("ledger", f"There is no database in {get_data_dir(environment)}.")
     if not ledger and not setting_texts["ECOS_ECOSYSTEM"]:
         yield report_unchecked("policy", "No ecosystem.yml was read.", "Name it in ECOS_ECOSYSTEM.")
     for name, advice in find_misspelt_variables(environment):
@@ -182,7 +182,7 @@ def _read_group_folder(folder: Path, roster: MemberRoster | None) -> _MemberFile
         raise Misconfigured(f"{folder} has {problem}: give --group the folder that `ecos group init` made")
     if roster and roster.group not in groups:
         raise Misconfigured(
-            f"{folder} is not of {roster.group}, whose ledger is in ECOS_DATA_DIR: change one of the two"
+            f"{folder} is not of {roster.group}, whose database is in ECOS_DATA_DIR: change one of the two"
         )
     return files
 
@@ -190,7 +190,7 @@ def _read_group_folder(folder: Path, roster: MemberRoster | None) -> _MemberFile
 def _read_default_group_folder(data_folder: Path, roster: MemberRoster | None, *, ledger: bool) -> _MemberFiles:
     """Read the member files from the first of the default folders that has files of the right group.
 
-    The result is empty if none has, or if the ledger belongs to no group.
+    The result is empty if none has, or if the database belongs to no group.
     """
     if ledger and roster is None:
         return {}
@@ -205,7 +205,7 @@ def _read_default_group_folder(data_folder: Path, roster: MemberRoster | None, *
 def _describe_group(files: _MemberFiles, roster: MemberRoster | None, report: BotReport) -> GroupLayout | None:
     """Describe the group's members, machines and consensus engine, or return None if there is no group.
 
-    The members in the ledger take precedence over the files, since the files of a removed member stay.
+    The members in the database take precedence over the files, since the files of a removed member stay.
     """
     pbft = next((file for file in files.values() if isinstance(file, PbftFile)), None)
     if pbft or (roster and roster.group.startswith(PBFT_GROUP_PREFIX)):

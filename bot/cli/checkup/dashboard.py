@@ -28,7 +28,7 @@ def check_dashboard(environment: Mapping[str, str], app: RegisteredApp | None = 
     if settings is None:
         return
     url = settings.url or f"http://127.0.0.1:{settings.port or 'PORT'}"
-    key_hint = ": `ecos serve` prints an address with a key" if settings.accepts_key else ""
+    key_hint = ": ecos prints an address with a key when it starts" if settings.accepts_key else ""
     sign_in_note = "" if settings.client_id else f"; no sign-in{key_hint}"
     yield report_ok("dashboard", f"the settings for {url} are valid{sign_in_note}")
     if settings.client_id:

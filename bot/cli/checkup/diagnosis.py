@@ -1,4 +1,4 @@
-"""Defines a diagnosis, which is one line of ``ecos doctor``: what was checked, the result, and how to fix it."""
+"""Defines a diagnosis, which is one entry of ``ecos doctor``: what was checked, the result, and how to fix it."""
 
 from dataclasses import dataclass
 from enum import StrEnum
@@ -19,16 +19,16 @@ class DiagnosisStatus(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Diagnosis:
-    """The result of one check of ``ecos doctor``, which is printed as one line."""
+    """The result of one check of ``ecos doctor``."""
 
     status: DiagnosisStatus
     about: str
     """The subject that was checked, such as "disk"."""
     words: str
-    """The message: what was found and, for a problem, how to fix it."""
+    """The message: what was found and, for a problem, how to fix it. Each further line is a labelled command."""
 
     def __str__(self) -> str:
-        return f"{self.status:<5}  {self.about}: {self.words}"
+        return f"{self.status:<5}  {self.about}: {self.words}".replace("\n", "\n       ")
 
 
 def report_ok(subject: str, message: str) -> Diagnosis:

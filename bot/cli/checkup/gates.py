@@ -58,8 +58,9 @@ def check_gates(ask: AskViaBot, app: int | None, state: State) -> Iterator[Diagn
             else:
                 yield report_warning(
                     f"gate {name}",
-                    "ecos is not adopted there, so it writes no checks: write `/ecos adopt` in an issue there first. "
-                    f"If a ruleset requires {DEPENDENCIES_CHECK_NAME!r} before that, no pull request can merge",
+                    "ecos writes no checks there before you let it keep GitHub up to date. "
+                    f"If a ruleset requires {DEPENDENCIES_CHECK_NAME!r} before that, no pull request can merge.\n"
+                    "Allow it, in an issue there: `/ecos adopt`",
                 )
 
 

@@ -1,6 +1,6 @@
 """The checks of ``ecos doctor`` for this machine.
 
-They cover the settings of this terminal, the ledger with its log, the disk, who may read the files with
+They cover the settings of this terminal, the database with its log, the disk, who may read the files with
 people's texts or a secret, and whether the bot runs.
 """
 
@@ -121,7 +121,7 @@ def check_ledger(history: LedgerReader, state: State) -> Iterator[Diagnosis]:
     log_check = history.verify()
     if not log_check.is_valid:
         yield report_wrong(
-            "log", f"entry {log_check.bad} is damaged: {log_check.reason}; restore the ledger from a backup"
+            "log", f"entry {log_check.bad} is damaged: {log_check.reason}; restore the database from a backup"
         )
     elif head.recorded_at is None:
         yield report_warning("log", "empty: nothing was received yet")
@@ -132,16 +132,16 @@ def check_ledger(history: LedgerReader, state: State) -> Iterator[Diagnosis]:
     parked_causes = list_parked_causes(state)
     if parked_causes:
         yield report_warning(
-            "parked", f"{format_count(len(parked_causes), 'event')} could not be handled: `ecos parked` lists them"
+            "parked", f"{format_count(len(parked_causes), 'event')} could not be handled\nList them: `ecos parked`"
         )
     else:
         yield report_ok("parked", "nothing")
 
 
 def check_disk(environment: Mapping[str, str]) -> Diagnosis:
-    """Check the free disk space where the ledger is, or will be.
+    """Check the free disk space where the database is, or will be.
 
-    There must also be room for a backup, which is as large as the ledger.
+    There must also be room for a backup, which is as large as the database.
     """
     path = find_ledger_to_read(get_data_dir(environment)).absolute()
     try:
@@ -149,7 +149,7 @@ def check_disk(environment: Mapping[str, str]) -> Diagnosis:
         ledger_bytes = path.stat().st_size if os.path.exists(path) else 0  # noqa: PTH110 never raises
     except OSError as error:
         return report_warning("disk", f"cannot be checked: {path.parent}: {error.strerror}")
-    message = f"{space.describe()}, where the ledger takes {ledger_bytes // BYTES_PER_MB:,} MB"
+    message = f"{space.describe()}, where the database takes {ledger_bytes // BYTES_PER_MB:,} MB"
     if not space.is_low and space.free_bytes >= ledger_bytes:
         return report_ok("disk", message)
     make_diagnosis = report_wrong if space.is_full else report_warning
@@ -173,7 +173,7 @@ def check_file_permissions(environment: Mapping[str, str]) -> Iterator[Diagnosis
         return
     yield from warnings
     if not warnings and (ledger_files or keys):
-        checked = ["the ledger"] * bool(ledger_files) + [*map(str, keys)]
+        checked = ["the database"] * bool(ledger_files) + [*map(str, keys)]
         yield report_ok("files", f"no other user may read {' or '.join(checked)}")
 
 

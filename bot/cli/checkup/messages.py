@@ -18,8 +18,7 @@ def check_messages(settings: Mapping[str, str]) -> Iterator[Diagnosis]:
         if record.failure:
             yield report_warning(
                 subject,
-                f"the last message did not go out: {record.failure}; `ecos up` tries again, "
-                "and `ecos up --notify` changes the address",
+                f"the last message did not go out: {record.failure}. Retrying.\nChange the address: `ecos up --notify`",
             )
         else:
             yield report_ok(subject, "no message has failed since the last one that went out")

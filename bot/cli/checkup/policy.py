@@ -51,7 +51,7 @@ def check_policy(
             for loss in describe_policy_deletions(state.policy, file_policy)
         )
     if not file and state.policy_hash:
-        yield report_ok("policy", "ECOS_ECOSYSTEM is not set: ecos goes on with the last policy that it had")
+        yield report_ok("policy", "ECOS_ECOSYSTEM is not set: ecos goes on with the last ecosystem.yml that it had")
     if file_policy is not None or state.policy_hash:
         yield from (report_warning("policy", doubt) for doubt in find_policy_warnings(current))
     elif not current.owners:
@@ -111,7 +111,7 @@ def list_invalid_config_files(state: State) -> Iterator[tuple[str, str]]:
             name = state.repositories[place.repo].snapshot.name
             lines = ", ".join(map(str, file.wrong))
             problem = f"mistakes in line {lines}, so its last good version stays in force"
-            advice = f"{problem}: `ecos config check` on the file says what to write"
+            advice = f"{problem}\nDetails: `ecos config check FILE`"
             yield f"{place.path} of {name}", advice
 
 

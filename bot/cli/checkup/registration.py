@@ -198,7 +198,7 @@ def _check_installation(
         yield report_warning(subject, "suspended: nothing comes from there until somebody unsuspends it on GitHub")
         return
     if owners and login.casefold() not in owners:
-        yield report_warning(subject, "the policy does not list this owner: its events are ignored")
+        yield report_warning(subject, "ecosystem.yml does not list this owner: its events are ignored")
         return
     pending = tuple(_list_unaccepted(grant, app, events))
     for name in pending:

@@ -48,7 +48,7 @@ def check_runner_machine(environment: Mapping[str, str]) -> Iterator[Diagnosis]:
         yield report_wrong("machine", str(error))
     else:
         yield report_ok("machine", "it has git, a token for GitHub and valid profiles")
-    yield report_skipped("agent", "`ecos run check PROFILE` tries it, and whether your token may push")
+    yield report_skipped("agent", "not tried\nTry it, and whether your token may push: `ecos run check PROFILE`")
     try:
         call_operation(environment, BASE_BRANCHES, Nothing())  # Only a runner of the bot's version may call this.
         report = call_operation(environment, CHECK_SERVER, Nothing())
@@ -122,7 +122,7 @@ def _judge_connection(setup: RunnerSetup) -> Diagnosis:
         return report_ok("runner", f"connected for {', '.join(setup.connected_agents)}")
     if setup.is_starting:
         return report_skipped("runner", "ecos has just started, and none has connected yet")
-    return report_warning("runner", "not connected: start its service, or `ecos run --agent PROFILE`")
+    return report_warning("runner", "not connected\nStart its service, or: `ecos run --agent PROFILE`")
 
 
 def _judge_planner(setup: RunnerSetup) -> Diagnosis:

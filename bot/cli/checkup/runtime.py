@@ -93,7 +93,7 @@ def check_messaging(full_report: BotReport) -> Iterator[Diagnosis]:
         yield report_ok("events", f"published in {messaging_report['bus']}")
     for name, jobs in messaging_report["jobs"].items():
         if jobs["dead"]:
-            yield report_warning(f"queue {name}", f"{jobs['dead']} dead: `ecos jobs` says why")
+            yield report_warning(f"queue {name}", f"{jobs['dead']} dead\nDetails: `ecos jobs`")
         if jobs["waiting"] and not jobs["running"]:
             advice = "start `ecos worker`, or see ECOS_LOCAL_QUEUES"
             yield report_warning(f"queue {name}", f"{jobs['waiting']} waiting, none running: {advice}")

@@ -69,7 +69,7 @@ def run_design_checks(setup: InspectedSetup) -> Iterator[DesignDiagnosis]:
 _LABEL_SEQUENCE = (*DiagnosisLevel, "accepted")
 _LABEL_INDENT = " " * 11
 _NOTHING_CHECKED_MESSAGE = (
-    "Nothing was checked: there is no ledger, no ecosystem.yml, no group and no deadline or queue setting here.\n"
+    "Nothing was checked: there is no database, no ecosystem.yml, no group and no deadline or queue setting here.\n"
     "Run this where your bot runs, or name your ecosystem.yml in ECOS_ECOSYSTEM. To try it, start `ecos demo` first."
 )
 
@@ -159,7 +159,7 @@ def _render_report(report: Mapping[str, Any], *, sources: bool) -> Iterator[str]
             label == DiagnosisLevel.UNCHECKED and following and _build_sort_key(following) == _build_sort_key(row)
         )
         if row["mend"] and not row["accepted"] and not next_has_same_fix:
-            yield _wrap_with_label(f"Fix: {row['mend']}")
+            yield _wrap_with_label(f"Fix: {row['fix']}")
         if sources and label in (DiagnosisLevel.WRONG, DiagnosisLevel.WARN):
             yield _wrap_with_label(f"Source: {row['source']}")
     yield ""

@@ -99,7 +99,7 @@ class DryRun:
         state_slice = build_slice(self.state, gathered.wanted)
         situation = build_situation_if_current(cause, inbound, observed, state_slice, gathered.looked)
         if situation is None:
-            raise BrokenInvariant("the state moved during a rehearsal, and nobody else holds it")
+            raise BrokenInvariant("the state moved during a dry run, and nobody else holds it")
         decision = decide(inbound, situation)
         based_on = list_key_versions(self.state, gathered.wanted)
         policy = self.state.policy_hash
@@ -149,7 +149,7 @@ def run_without_event_loop[Result](coroutine: Coroutine[None, None, Result]) -> 
     except StopIteration as stop:
         result: Result = stop.value
         return result
-    raise BrokenInvariant("a rehearsal waited")
+    raise BrokenInvariant("a dry run waited")
 
 
 def render_action_texts(decided: Decided, audience: Audience) -> Iterator[tuple[ActionId, str]]:

@@ -1,4 +1,4 @@
-"""Opens the ledger read-only for commands, whether the bot runs or not, with the state of now or of an earlier time."""
+"""Opens the database read-only for commands, whether the bot runs or not, with the state of now or of an earlier time."""
 
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager, suppress
@@ -81,12 +81,12 @@ class LedgerView:
 
 @contextmanager
 def open_ledger_reader(environment: Mapping[str, str]) -> Iterator[LedgerReader]:
-    """Open the ledger in the data folder for reading. Raises Misconfigured if there is none."""
+    """Open the database in the data folder for reading. Raises Misconfigured if there is none."""
     path = find_ledger_to_read(get_data_dir(environment))
     if not _has_ledger_file(path):
         raise_if_ledger_lost(path)
         raise Misconfigured(
-            f"ECOS_DATA_DIR: no ledger in {path.parent}; name the bot's folder. If you have none, {FIRST_STEPS_HINT}"
+            f"ECOS_DATA_DIR: no database in {path.parent}; name the bot's folder. If you have none, {FIRST_STEPS_HINT}"
             if environment.get("ECOS_DATA_DIR")
             else f"ecos has no data in this folder: {FIRST_STEPS_HINT}. "
             "For a bot's folder elsewhere, set ECOS_DATA_DIR."
@@ -101,7 +101,7 @@ def open_ledger_reader(environment: Mapping[str, str]) -> Iterator[LedgerReader]
 
 
 def find_pbft_member_name(environment: Mapping[str, str]) -> str | None:
-    """Return the name of the PBFT member that owns the ledger in the data folder, or None if no such member does."""
+    """Return the name of the PBFT member that owns the database in the data folder, or None if no such member does."""
     path = find_ledger_to_read(get_data_dir(environment))
     with suppress(Misconfigured, Outage, apsw.Error):
         if _has_ledger_file(path):
@@ -121,7 +121,7 @@ def is_served_as_user(environment: Mapping[str, str]) -> bool:
 
 
 def _read_last_app_account(environment: Mapping[str, str]) -> AppIdentitySeen | None:
-    """Return the account under which ecos made the newest decision in the ledger, or None if there is no decision."""
+    """Return the account under which ecos made the newest decision in the database, or None if there is no decision."""
     if not _has_ledger_file(find_ledger_to_read(get_data_dir(environment))):
         return None
     with open_ledger_reader(environment) as history:
@@ -134,7 +134,7 @@ def _read_last_app_account(environment: Mapping[str, str]) -> AppIdentitySeen | 
 def open_ledger_view(
     environment: Mapping[str, str], at: Instant | None = None, *, quiet: bool = False
 ) -> Iterator[LedgerView]:
-    """Open the ledger, and yield it with the state of now, or of the time ``at``.
+    """Open the database, and yield it with the state of now, or of the time ``at``.
 
     Raises UserMistake for a time before the first entry. Unless ``quiet`` is set, it prints a note if a scan
     has read only a part of a repository.
@@ -164,7 +164,7 @@ def _describe_log_start(history: HistoryReader) -> str:
 
 @contextmanager
 def open_ledger_view_or_empty(environment: Mapping[str, str]) -> Iterator[LedgerView]:
-    """Open the ledger, and yield it with the current state. If ecos never ran, yield an empty log and state."""
+    """Open the database, and yield it with the current state. If ecos never ran, yield an empty log and state."""
     if _has_ledger_file(find_ledger_to_read(get_data_dir(environment))):
         with open_ledger_view(environment) as ledger_view:
             yield ledger_view
@@ -173,7 +173,7 @@ def open_ledger_view_or_empty(environment: Mapping[str, str]) -> Iterator[Ledger
 
 
 def _has_ledger_file(ledger: Path) -> bool:
-    """Return whether the ledger file exists. Raises Misconfigured if its folder cannot be read."""
+    """Return whether the database file exists. Raises Misconfigured if its folder cannot be read."""
     try:
         ledger.stat()
     except FileNotFoundError, NotADirectoryError:

@@ -17,6 +17,7 @@ from bot.config.folder import (
 )
 from bot.config.installation import find_installation
 from bot.config.pbft import EXECUTOR_NAME
+from bot.config.settings_file import read_settings_file
 from bot.config.variables import DEFAULT_DATA_DIR, get_data_dir
 
 _LOOPBACK_BY_WILDCARD = {"0.0.0.0": "127.0.0.1", "::": "[::1]"}  # noqa: S104 what the bot may listen on, not what is listened on here
@@ -39,7 +40,7 @@ def _choose_start_advice(environment: Mapping[str, str]) -> str:
     folder = get_data_dir(environment)
     installation = find_installation(environment)
     if installation == folder.resolve():
-        return "start it with `ecos up`, or with `ecos serve`"
+        return _name_start_command(folder)
     if get_local_group_path(folder).exists():
         return "start it with `ecos orchestrate`"
     if name := find_pbft_member_name({"ECOS_DATA_DIR": str(folder)}):
@@ -54,11 +55,19 @@ def _choose_start_advice(environment: Mapping[str, str]) -> str:
         with suppress(Misconfigured):
             if is_scanned({"ECOS_DATA_DIR": str(folder)}) and not get_settings_path(folder).exists():
                 return "a scan only reads. Start the bot with `ecos up`, and then run this again"
-        return "start it with `ecos serve`"
+        return _name_start_command(folder)
     return (
         "`ecos up` sets one up and starts it. On a server, start it with `ecos serve`. "
         f"Without a bot, {FIRST_STEPS_HINT}"
     )
+
+
+def _name_start_command(folder: Path) -> str:
+    with suppress(Misconfigured):
+        settings = read_settings_file(folder)
+        if settings and not settings.get("ECOS_APP_ID"):
+            return "start it with `ecos up`"
+    return "start it with `ecos serve`"
 
 
 def _read_bot_file(path: Path, environment: Mapping[str, str]) -> str:

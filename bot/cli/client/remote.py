@@ -114,5 +114,5 @@ def call_as_operator[Params, Result](
     Raises Misconfigured if ``ECOS_TOKEN`` is set.
     """
     if read_variables_with_defaults(environment)["ECOS_TOKEN"]:
-        raise Misconfigured("ECOS_TOKEN is set, and this is for the operator: use a terminal without it")
+        raise Misconfigured("ECOS_TOKEN is set, and this is for whoever runs ecos: use a terminal without it")
     return call_operation({**environment, "ECOS_URL": ""}, operation, params)

@@ -119,7 +119,7 @@ def explain_why_nobody_is_served(state: State, report: BotReport) -> str | None:
     if runs_with_user_token(state, report):
         if survey_delay is not None or report.get("surveyed") is False:
             return "GitHub has not listed your repositories yet"
-        return f"GitHub knows none of the policy's owners ({', '.join(state.policy.owners)}): correct `owners`"
+        return f"GitHub knows none of the owners in ecosystem.yml ({', '.join(state.policy.owners)}): correct `owners`"
     if survey_delay is not None:
         return f"GitHub did not say where the App is installed ({survey_delay['why']})"
     if report.get("surveyed") is False:
@@ -127,7 +127,7 @@ def explain_why_nobody_is_served(state: State, report: BotReport) -> str | None:
     if state.policy.owners:
         owner_names = ", ".join(state.policy.owners)
         return (
-            f"the App is installed for none of the policy's owners ({owner_names}): "
+            f"the App is installed for none of the owners in ecosystem.yml ({owner_names}): "
             "install it there, or correct `owners`"
         )
     return "the App is installed nowhere: install it on GitHub"

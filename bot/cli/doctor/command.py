@@ -60,14 +60,16 @@ from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE, is_sta
 from bot.state.model import State
 from bot.system.clock import wall_clock
 from bot.system.terminal import substitute_program_name
+from bot.text.advice import fit_on_one_line
 
 _SUBJECTS_NEEDING_A_START = ("ledger", "replica", "service", "waits")
 """The subjects whose diagnoses mean nothing for a PBFT member that has never run."""
 _ALWAYS_SHOWN_SUBJECTS = ("polling", "writes", "runner", "planner", "drafts", "/rpc")
 """The subjects whose diagnoses are printed even if the check passed."""
 _NOT_SET_UP = """wrong  ecos is not set up here.
-       On a laptop, run `ecos up`. On a server, run `ecos setup`.
-       If it is set up in another folder, name that in ECOS_DATA_DIR."""
+       If it is set up in another folder, name that in ECOS_DATA_DIR.
+       On a laptop: `ecos up`
+       On a server: `ecos setup`"""
 
 
 @click.command("doctor")
@@ -91,7 +93,7 @@ _NOT_SET_UP = """wrong  ecos is not set up here.
 def doctor_command(
     terminal: Terminal, file: str | None, *, everything: bool, quick: bool, trial: tuple[str, str] | None, yes: bool
 ) -> int:
-    """Check the settings, the ledger, the disk, the running bot, the App on GitHub, ecosystem.yml and the model.
+    """Check the settings, the database, the disk, the running bot, the GitHub App, ecosystem.yml and the model.
 
     Each problem gets a line that begins with `wrong` or `warn`, and says how to fix it. Lines with `skip` name what
     could not be checked, and `ok` counts the checks that passed. The exit code is 1 if anything is wrong.
@@ -131,7 +133,9 @@ def doctor_command(
         diagnoses += check_first_start(member_file, Path(str(file)), get_ledger_path(get_data_dir(environment)))
     passed = all(diagnosis.status is not DiagnosisStatus.WRONG for diagnosis in diagnoses)
     redact = terminal.redaction
-    rows = [{"level": row.status, "check": row.about, "message": redact(row.words)} for row in diagnoses]
+    rows = [
+        {"level": row.status, "check": row.about, "message": redact(fit_on_one_line(row.words))} for row in diagnoses
+    ]
     text = substitute_program_name(redact("\n".join(_render_diagnoses(diagnoses, everything=everything))))
     show_result({"passed": passed, "findings": rows}, [localize_times(text)])
     return 0 if passed else 1
@@ -151,7 +155,7 @@ def _render_diagnoses(diagnoses: Sequence[Diagnosis], *, everything: bool) -> It
         lines = [str(diagnosis) for diagnosis in diagnoses if diagnosis.status is status]
         if status is DiagnosisStatus.OK and lines and not everything:
             yield from (str(row) for row in diagnoses if row.status is status and row.about in _ALWAYS_SHOWN_SUBJECTS)
-            yield f"{status:<5}  {format_count(len(lines), 'check')} passed: `ecos doctor --all` shows them"
+            yield f"{status:<5}  {format_count(len(lines), 'check')} passed\n       Show them: `ecos doctor --all`"
         else:
             yield from lines
 
@@ -217,7 +221,7 @@ def _run_checks(
         if run_mode.token and not settings_fault:
             yield from polling.check_token_available(environment)
     if keyless:
-        executor_subjects = "deliveries, webhook, installations, policy and crews"
+        executor_subjects = "deliveries, webhook, installations, ecosystem.yml and crews"
         yield report_skipped("executor", f"run `ecos doctor` there for {executor_subjects}")
         return
     policy_diagnoses = check_policy(state or State(), policy_path, running=running, grouped=grouped, app=app)
@@ -275,15 +279,14 @@ def _is_scan_without_app(environment: Mapping[str, str]) -> bool:
 def _check_scanned_folder(environment: Mapping[str, str]) -> Iterator[Diagnosis]:
     """Run the checks that suit a data folder which a scan has filled and no bot has used yet."""
     if get_settings_path(get_data_dir(environment)).exists():
-        start_advice = "start it with `ecos up`, or with `ecos serve --poll`"
-        yield report_skipped("service", f"ecos is set up, and has not run yet: {start_advice}")
+        yield report_skipped("service", "ecos is set up, and has not run yet\nStart it: `ecos up`")
     else:
-        yield report_skipped("App", "`ecos scan` filled this data folder; `ecos setup` makes an App for it")
+        yield report_skipped("App", "`ecos scan` filled this data folder\nCreate an App for it: `ecos setup`")
     try:
         with open_ledger_reader(environment) as history:
             state = recover_state(history)
             if state.imports:
-                yield report_warning("scan", "only a part was read; `ecos scan` of the repositories reads all")
+                yield report_warning("scan", "only a part was read\nRead all: `ecos scan OWNER/REPO`")
             yield from machine.check_ledger(history, state)
             if policy_path := environment.get("ECOS_ECOSYSTEM", "").strip():
                 yield from check_privacy(state, history, policy_path)
@@ -341,7 +344,7 @@ def _check_waiting_work(wait: PendingWork, now: int) -> Diagnosis:
     if wait.why != IN_PROGRESS_REASON:
         return report_warning("waits", str(wait))
     if wait.is_stalled(now):
-        return report_warning("waits", f"{wait}; if `ecos status` shows no progress, read the bot's log")
+        return report_warning("waits", f"{wait}. Without progress, read the bot's log.\nProgress: `ecos status`")
     return report_ok("waits", str(wait))
 
 

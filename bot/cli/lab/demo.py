@@ -71,7 +71,7 @@ DEFAULT_PORT = 8029
     default=DEFAULT_PORT,
     help="Listen on this port, or on a later one if it is taken.",
 )
-@click.option("--keep", metavar="FOLDER", help="Keep the demo's ledger and journal in this folder.")
+@click.option("--keep", metavar="FOLDER", help="Keep the demo's database and journal in this folder.")
 def demo_command(**chosen: Any) -> int:
     """Try ecos on a simulated GitHub with 22 repositories, from a sentence to a merge.
 

@@ -78,13 +78,13 @@ class Options:
 @click.option("--secret-file", metavar="FILE", help="Sign the webhooks with the secret in this file.")
 @click.option("--no-app", is_flag=True, help="Install no App, to try `ecos init` with a token.")
 @click.option("--git", is_flag=True, help="Serve git repositories, to try `ecos run`.")
-@click.option("--up", is_flag=True, help="Also run `ecos up`, to practise the path from a sentence to a merge.")
+@click.option("--up", is_flag=True, help="Also run `ecos up`, to try the path from a sentence to a merge.")
 @click.option("--agent", metavar="PROFILE", help="With --up, start this coding agent in place of the scripted one.")
 @click.argument("clones", metavar="[CLONE]...", nargs=-1, type=click.Path(exists=True, file_okay=False, path_type=Path))
 def sandbox_command(story: str, data: str, git: bool, **given: Any) -> None:
     """Run a simulated GitHub, to try other tools or ecos with.
 
-    It has the accounts and repositories of a story, an App, and tokens of people with different rights. What is
+    It has the accounts and repositories of a story, an App, and tokens of people with different access. What is
     written to it is lost when it ends.
 
     With --up, it has the two repositories of the tutorial instead, or a copy of each local git CLONE that you name.
@@ -217,7 +217,7 @@ def _describe_app(store: Store, options: Options) -> Iterator[str]:
     location = f"at http://127.0.0.1:{options.dashboard_port}" if options.dashboard_port else "on a free port"
     serve = format_command_line("serve", ECOS_DATA_DIR=str(options.data))
     yield f"Dashboard {location}, with {serve}"
-    yield "Papers    stand-ins for arXiv and Crossref, with a few papers"
+    yield "Papers    simulated arXiv and Crossref, with a few papers"
     yield f"App       {files.APP_ID}, private key: {get_app_key_path(options.data)}"
     for installation in sorted(store.installations.values(), key=lambda installation: installation.id):
         yield f"          installation {installation.id} on {store.users[installation.account].login}"

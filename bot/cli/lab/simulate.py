@@ -76,7 +76,7 @@ SIMULATIONS_BY_NAME: dict[str, type[EcosSimulation | Run | GossipRun]] = {
 def simulate_command(seed: int, minutes: float, replicas: int | None, above: str, trace: bool) -> int:
     """Simulate a group of replicas while network, disks, clocks, processes and GitHub fail.
 
-    The replicas run all of ecos, with people on GitHub and an operator who adds, removes and restarts members; or only
+    The replicas run all of ecos, with people on GitHub and an admin who adds, removes and restarts members; or only
     registers, which put more load on the log. After the given minutes of virtual time the faults end, and a majority
     must make progress. With `--above gossip` they run only gossip, and all must end with the same updates. With
     `--above pbft`, 4 to 7 replicas and an executor run PBFT, and fewer than a third of the replicas lie. Exit code 1: a

@@ -81,8 +81,8 @@ class Tutorial:
         await self._send_command("split", self._plan)
         draft = await self._wait_for(self._find_draft)
         if fault := OPEN_DRAFTS.of(self._bot.state)[draft].fault:
-            raise Outage(f"The scripted agent has not written the proposal ({fault.value}): {self._plan} says why.")
-        return f"{self._plan} has the sentence, and the agent's proposal"
+            raise Outage(f"The scripted agent has not written the draft ({fault.value}): {self._plan} says why.")
+        return f"{self._plan} has the sentence, and the agent's draft"
 
     async def approve(self) -> str:
         await self._operator.call_with_retry(CHECK, PreflightRequest(self._plan))
@@ -145,7 +145,7 @@ class Tutorial:
         """Say how far the merge is, or else whose turn it is at each issue."""
         audience = self._build_audience()
         turns = (str(render_turn_with_mover(turn, audience, Language.ENGLISH)) for turn in self._list_turns())
-        return strip_github_markup(" ".join(self._merge_notes or turns))
+        return strip_github_markup(" ".join(self._merge_notes or turns)).replace("\n", " ")
 
     def _start_worker(self, work: Coroutine[None, None, None]) -> None:
         worker = asyncio.create_task(work)

@@ -75,4 +75,4 @@ def up_command(
         has_agreed=choices.installs_crewai,
     )
     run_bot_and_runner(terminal, choices, in_browser=not no_browser)
-    print_safe_text(substitute_program_name("ecos has stopped. `ecos up` goes on from here."))
+    print_safe_text(substitute_program_name("ecos has stopped.\n  Go on from here: `ecos up`"))

@@ -40,7 +40,7 @@ def save_ports(memory: DashboardMemory, bot_url: str) -> None:
     """Save ``memory`` with the port of the bot that has started at ``bot_url``, and say if that has moved."""
     port = urlsplit(bot_url).port or 0
     if memory.saved.bot_port not in (0, port):
-        print_safe_text(f"ecos has moved to port {port}. If you have used `ecos agent setup`, run it again.")
+        print_safe_text(f"ecos has moved to port {port}.\n  If you have used it, run again: `ecos agent setup`")
     memory.saved.bot_port = port
     memory.save()
 

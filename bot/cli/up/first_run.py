@@ -37,7 +37,7 @@ def prepare_agent(terminal: Terminal, requested: str | None, *, may_ask: bool) -
     candidates = [requested] if requested else find_installed_agents(settings)
     if not candidates:
         start = get_start_command(terminal.environment)
-        print_safe_text(f"\nNo coding agent is on the PATH. Install one, and run `{start} --agent NAME`.")
+        print_safe_text(f"\nNo coding agent is on the PATH. Install one.\n  Then: `{start} --agent NAME`")
         print_safe_text(f"{KILO_ADVICE}.")
         return NO_AGENT, []
     with open_ledger_view_or_empty(settings) as ledger:
@@ -73,7 +73,7 @@ def prepare_reviewer(settings: Mapping[str, str], agent: str, *, may_ask: bool) 
 
 def _ask_for_agent(terminal: Terminal, candidates: list[str]) -> str:
     print_safe_text(
-        "Without a wrapper such as bubblewrap, the agent runs as you, and can read all your files and credentials."
+        "Without isolation such as bubblewrap, the agent runs as you, and can read all your files and credentials."
     )
     question = f"Which agent should ecos start ({', '.join(candidates)} or {NO_AGENT})?"
     return prompt_until_valid(
@@ -84,7 +84,7 @@ def _ask_for_agent(terminal: Terminal, candidates: list[str]) -> str:
 def _offer_test_commands(terminal: Terminal, repositories: list[RepoName], profile: AgentLaunchProfile) -> list[str]:
     """Propose test commands for ``repositories``, and return those for which the user accepts them.
 
-    An outage is only reported, so that the answers so far are not lost. A proposal's page offers the
+    An outage is only reported, so that the answers so far are not lost. A draft's page offers the
     same later.
     """
     wanting = [repo for repo in repositories if profile.takes_accepted_tests(str(repo))]

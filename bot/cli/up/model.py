@@ -93,8 +93,8 @@ async def find_model_fault(model: ModelSettings, environment: Mapping[str, str])
     headers = {"authorization": f"Bearer {model.key}"} if model.key else {}
     address_hint = key_hint = _CHANGE_MODEL_HINT
     if is_in_sandbox(environment):
-        address_hint = "ECOS_LLM_BASE_URL before you start the practice"
-        key_hint = f"{KEY_VARIABLE} before you start the practice"
+        address_hint = "ECOS_LLM_BASE_URL before you start the sandbox"
+        key_hint = f"{KEY_VARIABLE} before you start the sandbox"
     try:
         async with create_client(address, timeout=TIMEOUT_SECONDS) as client:
             response = await client.get(f"{address}/models", headers=headers)

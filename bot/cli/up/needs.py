@@ -135,7 +135,7 @@ class NeedsPrinter:
             self._synced_repos |= self._find_newly_synced_repos()
             lines = await asyncio.to_thread(self._tracker.describe_new_needs, audience, live, self._synced_repos)
             for line in lines:
-                print_with_time(f"Needs you: {line}")
+                print_with_time(f"Needs you: {line}".replace("\n", "\n" + " " * len("00:00:00  ")))
             self._messenger.announce(self._tracker.needs, audience, self._synced_repos)
             self.fault = None
             await asyncio.sleep(min(COOLDOWN_FACTOR * (time.monotonic() - started_at), MAX_COOLDOWN_SECONDS))

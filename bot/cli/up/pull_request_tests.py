@@ -14,7 +14,7 @@ from bot.runner.agents.profiles import load_profile
 
 KEY = "test_pull_requests"
 _NOTICE = (
-    "\necos can be your CI: on this machine, it tests each push to a pull request whose author has write rights, "
+    "\necos can be your CI: on this machine, it tests each push to a pull request whose author has write access, "
     "and shows the result on GitHub as `ecos / tests`. No model is called. "
     "The token must be allowed to write commit statuses."
 )

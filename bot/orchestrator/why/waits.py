@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from functools import partial
 
+from bot.basics.errors import START_ADVICE
 from bot.basics.record import Record
 from bot.basics.vocabulary import Duration, Instant
 from bot.github.limits import LimitScope, describe_limit_wait
@@ -80,7 +81,7 @@ def _explain_wait(group: InstallationBacklog, state: State, history: HistoryRead
     if state.is_suspended(group.home) and group.home is not None:
         return f"{state.installations[group.home].login} is suspended on GitHub"
     if report == STOPPED_BOT_REPORT:
-        return "ecos does not answer: does `ecos serve` run?"
+        return f"ecos does not answer: {START_ADVICE}"
     report = report or {}
     if report.get("polling", {}).get("unreachable"):
         return OFFLINE_REASON

@@ -210,7 +210,7 @@ class LaunchSpec:
         started_program = self.resolve_agent_command()[0]
         name = self.expand_command(self.profile.command, agent=True)[0]
         if self.profile.wrapper and not self.profile.bubblewrap:  # A container has programs of its own.
-            return f"{name}, inside the wrapper {started_program}"
+            return f"{name}, isolated by {started_program}"
         path = self._locate_program(name, self._list_program_folders(agent=True))
         return f"{path}, inside bubblewrap" if self.profile.bubblewrap else path
 

@@ -124,7 +124,7 @@ def _parse_profile(
     if profile.script and (profile.reviewer or profile.fallback or profile.acp):
         raise entry.build_key_mistake("a script has no reviewer, fallback or acp: remove that key, or script: true")
     if profile.wrapper and profile.bubblewrap:
-        raise entry.build_key_mistake("a profile has either wrapper or bubblewrap: remove one")
+        raise entry.build_key_mistake("a profile has either `wrapper` or `bubblewrap`: remove one")
     return _add_defaults_of_program(profile, earlier_profiles)
 
 

@@ -327,8 +327,8 @@ class SupervisedProgram:
             self._launch_spec.refuse_hidden_program(read_missing_program(errors), agent=True)
         if "bwrap: " in errors if profile.bubblewrap else self.process.returncode in (125, 126, 127):
             raise CannotStart(
-                f"the wrapper of the profile {profile.name} could not start {self._name}: the issue's log "
-                "says why. Check that the program exists inside the wrapper"
+                f"the `wrapper` of the profile {profile.name} could not start {self._name}: the issue's log "
+                "says why. Check that the program exists inside that isolation"
             )
 
     async def _read_stream(

@@ -149,7 +149,7 @@ def _parse_settings(text: str) -> dict[str, object]:
     if not isinstance(settings, dict):
         raise Misconfigured(
             f"{_OPENCODE_SETTINGS} is no JSON object, so ecos cannot add its rules: "
-            "mend it, or move those settings into a file that OPENCODE_CONFIG names"
+            "fix it, or move those settings into a file that OPENCODE_CONFIG names"
         )
     return settings
 

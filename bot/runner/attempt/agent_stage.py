@@ -165,7 +165,7 @@ class AgentStage:
         if has_finished:
             self._files.update_attempt(misses_edit=False, was_idle=is_idle)
         elif self._files.read_saved_attempt().misses_edit:
-            detail = f"{agent_exit.detail}, so the work may not fit the edited issue or the new remark"
+            detail = f"{agent_exit.detail}, so the work may not fit the edited issue or the new feedback"
             return AttemptResult(AgentAttemptEnding.CRASHED, detail)
         if changes.edited and self._parts.profile.test_commands_for(self._spec.repository):
             await self._claim.ensure_still_valid()  # After an edit or feedback, the tests would be in vain.

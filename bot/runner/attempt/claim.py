@@ -380,7 +380,7 @@ class AttemptClaim:
         """Take the estimate for the cost of a fix that has reported none."""
         if self._has_agent_started and self.progress.dollars is None and (estimate := self._estimate_cost_of_fix()):
             self.progress.dollars = estimate
-            detail = f"The mend of {self.spec.item} reported no cost, so ecos assumes ${estimate:.2f}"
+            detail = f"The fix of {self.spec.item} reported no cost, so ecos assumes ${estimate:.2f}"
             self.report_event(RunnerEvent(event="notice", detail=detail))
         self.begin_stage("judge", "testing")
 

@@ -317,7 +317,7 @@ class WorkJudge:
     def _word_success(self, pull: PullRequest, report: Report) -> str:
         detail = f"{'opened' if pull.created else 'updated'} {self._spec.repository}#{pull.number}"
         if report.proof.broke_off:
-            detail += ", although the agent broke off"
+            detail += ", although the agent exited with an error"
         if report.only_in_workspace:
             detail += (
                 ". It was tested only in the agent's workspace, since the base branch fails in a fresh checkout too"

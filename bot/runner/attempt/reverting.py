@@ -14,7 +14,7 @@ async def make_revert(claim: AttemptClaim, workspace: Workspace) -> AttemptResul
     """Take the attempt's merges out of the workspace's files. Return a result if the attempt ends here."""
     task = claim.spec.revert
     if task is None:
-        detail = "this issue names nothing to take back: close it, and use `ecos revert`"
+        detail = "this issue names nothing to revert: close it, and use `ecos revert`"
         return AttemptResult(AgentAttemptEnding.REFUSED, detail, cause="no-revert")
     claim.progress.on_start()
     if number := await workspace.find_missing_merge(task):

@@ -42,7 +42,9 @@ class PathProblem(Enum):
     DELETED = "has a conflict, since it was deleted on GitHub: delete it, and move what you need elsewhere"
     NESTED = "is a git repository of its own: delete its .git, or the folder"
     LFS = "belongs in Git LFS, whose files cannot be pushed: undo its change"
-    SIBLING_PATH = "has a path to a sibling, which no other checkout has: undo that, since ecos links siblings itself"
+    SIBLING_PATH = (
+        "has a path to another repository's checkout, which only exists here: undo that, ecos links it itself"
+    )
     SERVED_ADDRESS = "has the address of the runner's copy of a repository: write its address on GitHub"
 
 

@@ -30,9 +30,7 @@ class SiblingBaseMissing(SiblingsUnavailable):
     """GitHub lacks the ``branch`` that the policy names as the base of the sibling ``repository``."""
 
     def __init__(self, repository: str, branch: str) -> None:
-        super().__init__(
-            f"the sibling {repository} has no branch {branch}: push it, or correct `base_branches` in ecosystem.yml"
-        )
+        super().__init__(f"{repository} has no branch {branch}: push it, or correct `base_branches` in ecosystem.yml")
         self.repository = repository
         self.branch = branch
 
@@ -96,9 +94,9 @@ class SiblingFetcher:
         except SiblingBaseMissing:
             raise
         except (Outage, OSError) as error:
-            raise SiblingsUnavailable(f"cannot get the siblings of {self._repository}: {error}") from None
+            raise SiblingsUnavailable(f"cannot get the other checkouts of {self._repository}: {error}") from None
         if copies and self._parts.profile.hides_siblings:
-            self._report_notice_once("The profile's wrapper may hide the siblings: mount {sibling} in it.")
+            self._report_notice_once("The profile's `wrapper` may hide the other checkouts: mount {sibling} in it.")
         return copies
 
     async def _request_siblings(self, issues: Sequence[int]) -> SiblingRepositories:

@@ -160,7 +160,7 @@ class PinTestInstallRun:
 
     async def _prepare_work_with_unmerged_libraries(self) -> Baseline:
         judge = self.judge
-        return Baseline(judge.tester, judge.target, judge.surroundings, "the work with its stand-ins")
+        return Baseline(judge.tester, judge.target, judge.surroundings, "the work with unmerged libraries")
 
     def _blame_command(self, command: str, output: str) -> Exception:
         """Return the error for a failed ``command``, which says whether a change of the work could fix that."""

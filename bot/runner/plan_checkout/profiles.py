@@ -42,7 +42,7 @@ class ProfileChooser:
         for maker in self._list_makers(repositories):
             if maker != profile.name and not _confines_as_much(profile, self._load_profile(maker)):
                 raise Misconfigured(
-                    f"the profile {profile.name} would run the work of {maker} outside its wrapper. "
+                    f"the profile {profile.name} would run the work of {maker} outside its isolation. "
                     "Merge that work first"
                 )
 
@@ -55,7 +55,7 @@ class ProfileChooser:
         profile = load_recorded_profile(name, self.folder, self.environment)
         if profile is None:
             raise Misconfigured(
-                f"the commands and the wrapper of {name} are unknown here. "
+                f"the commands and the isolation of {name} are unknown here. "
                 f"Run `ecos run --agent {name}` once on this machine, without --folder"
             )
         return profile

@@ -120,10 +120,10 @@ def _reload_profile(parts: RunnerParts, file: Path | None) -> AgentLaunchProfile
             f"your file in {old.file.parent} no longer has it: restore it, or restart to use the shipped profile"
         )
     if old.has_wrapper and not new.has_wrapper:
-        raise Misconfigured("the new one has no wrapper: restore it, or restart to run without one")
+        raise Misconfigured("the new one has no isolation: restore it, or restart to run without it")
     wrapped = {fallback.name for fallback in old.fallback_profiles if fallback.has_wrapper}
     if any(fallback.name in wrapped and not fallback.has_wrapper for fallback in new.fallback_profiles):
-        raise Misconfigured("its fallback has lost its wrapper: restore it, or restart to run without one")
+        raise Misconfigured("its fallback has lost its isolation: restore it, or restart to run without it")
     if new != old:
         replace(parts, profile=new).check_programs()
     return new

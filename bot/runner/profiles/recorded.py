@@ -24,7 +24,7 @@ def load_recorded_profile(name: str, folder: Folder, environment: Mapping[str, s
         raise Misconfigured(f"{source.path}, which had the profile {name}, cannot be read again")
     profile = load_profile(name, source.path, environment)
     if source.has_wrapper and not profile.has_wrapper:
-        raise Misconfigured(f"{name} has lost its wrapper: restore it, or restart its runner to run without one")
+        raise Misconfigured(f"{name} has lost its isolation: restore it, or restart its runner to run without it")
     return profile
 
 

@@ -30,7 +30,7 @@ Act on each: it counts before the issue's text.
 If one is a question, needs no change, or is about other work of the plan, say so in your summary.
 """
 _JOINED_BLOCKERS_NOTE = """\
-An issue that has joined a pull request is finished, and waits only for the merge. Build on its work.
+An issue that is part of a pull request is finished, and waits only for the merge. Build on its work.
 """
 _QUESTION_KINDS = ("question", "not-planned")
 _EARLIER_WORK_LABELS = {"summary": "Summary of", "note": "Note on", "repair": "Summary of a repair of"}
@@ -90,7 +90,7 @@ def render_request_sections(context: ContextReport, *, has_feedback: bool) -> It
     reviews = context.get("reviews", ())
     yield from render_section("Reviews", [row for row in reviews if not row.get("is_settled")], _render_review)
     yield from render_section(
-        "Earlier remarks and replies, the newest first. With no new remark or comment, the person insists on a change",
+        "Earlier feedback and replies, the newest first. With no new feedback, the person insists on a change",
         [row for row in reviews if row.get("is_settled") and has_feedback],
         _render_review,
     )
@@ -179,7 +179,7 @@ def _render_blocker(
     pull = blocker.get("pull_request")
     yield format_entry_heading(
         blocker.get("item"),
-        f"joined {joined_pulls}" if joined_pulls else blocker.get("state"),
+        f"part of {joined_pulls}" if joined_pulls else blocker.get("state"),
         blocker.get("by"),
         blocker.get("origin"),
         pull and f"finished by {pull}",

@@ -13,7 +13,7 @@ issue's number. Give it the project's form: see `git log`, and any rules for con
 _SHARED_TITLE_RULE = f"""\
 Add a line "{TITLE_PREFIX} ..." in the same form, for all that the plan changes in this repository."""
 _REPAIR_TITLE_RULE = f"""\
-Only if a check or a remark calls for another title, or it no longer fits, add a line "{TITLE_PREFIX} ...".
+Only if a check or feedback calls for another title, or it no longer fits, add a line "{TITLE_PREFIX} ...".
 That renames the pull request, and may be your whole repair."""
 _OWN_TITLE_RULE = f'It is the pull request\'s title too, unless you add a line "{TITLE_PREFIX} ...".'
 _REMEDIES = {

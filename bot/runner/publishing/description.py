@@ -348,7 +348,7 @@ def _render_evidence(spec: AttemptSpec, report: Report, length: int) -> str:
         texts.tests_heading(),
         *(_render_command_results(row, length // len(results)) for row in results),
         render_details(word_test_facts(commits[-1], language), language, length // 4),
-        _render_code_list(texts.stand_ins(), report.stand_ins, length // 4),
+        _render_code_list(texts.unmerged_libraries(), report.stand_ins, length // 4),
         review and _join_blocks(texts.review_heading(commit=reviewed.commit[:7]), review),
     )
 

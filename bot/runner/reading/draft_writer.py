@@ -79,7 +79,7 @@ class SplitDraftWriter:
     async def _prepare_folder(self) -> None:
         job = self._job
         names = ", ".join(checkout.repository for checkout in job.checkouts)
-        task = f"reads {names}" if names else "writes a proposal"
+        task = f"reads {names}" if names else "writes a draft"
         detail = f"{job.profile} {task} for {job.item}. `ecos run logs {job.item}` shows its output."
         self._parts.report(RunnerEvent(event="notice", detail=detail))
         await self._scratch.fill(MAX_MISSING_CHECKOUTS)

@@ -127,7 +127,7 @@ async def prepare_base_before_plan(
 
     newest = await SiblingFetcher(parts, base.repository, is_quiet=True).fetch(base.issues, only_merged=True)
     baseline = await prepare_base(parts, base, log, siblings=[await go_back(sibling) for sibling in newest])
-    description = f"{base.branch} once more, with its siblings as they were before the plan"
+    description = f"{base.branch} once more, with the other checkouts as they were before the plan"
     return replace(baseline, description=description, has_former_siblings=True)
 
 

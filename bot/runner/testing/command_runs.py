@@ -89,7 +89,7 @@ def _record_proven_command(launch_spec: LaunchSpec, command: ProjectCommand) -> 
     except OSError as error:  # A runner in a container may only read its settings.
         add_to_log(
             launch_spec.log,
-            f"`{launch_spec.format_for_people(command)}` has worked, but still counts as a proposal, "
+            f"`{launch_spec.format_for_people(command)}` has worked, but still counts as unproven, "
             f"for which no work waits. Delete {error.filename}, which ecos could not do: {error.strerror}",
         )
 

@@ -115,7 +115,7 @@ def summarize_comparison(comparison: Comparison, run: SuiteRun) -> str:
 
 def _name_new_failure(failure: NewFailure) -> Iterator[str]:
     if failure.tests:
-        yield f"`{failure.run.label}` has these new failures, which you must mend:"
+        yield f"`{failure.run.label}` has these new failures, which you must fix:"
         yield from list_names(failure.tests)
     else:
         yield f"`{failure.run.label}` must pass, but {failure.run.detail}."

@@ -25,7 +25,7 @@ def check_master_cycles(setup: InspectedSetup) -> Iterator[DesignDiagnosis]:
     state = setup.state
     plans = find_master_issues(setup.state)
     if not setup.ledger:
-        yield report_unchecked("circles", "The links between master issues are in the ledger.")
+        yield report_unchecked("circles", "The links between master issues are in the database.")
         return
     unknown = [str(ref) for ref in state.policy.masters if state.resolve_repository_name(ref.repo) is None]
     unknown += (_format_item(item, state) for item in sorted(plans) if item not in state.items)
@@ -45,7 +45,7 @@ def check_master_cycles(setup: InspectedSetup) -> Iterator[DesignDiagnosis]:
 
 def check_sessions(setup: InspectedSetup) -> Iterator[DesignDiagnosis]:
     if not setup.ledger:
-        yield report_unchecked("sessions", "Sessions are in the ledger.")
+        yield report_unchecked("sessions", "Sessions are in the database.")
     for name, session in sorted(SESSIONS.of(setup.state).items()):
         if session.closed is None:
             yield from _check_session(name, session, setup)

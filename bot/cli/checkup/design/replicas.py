@@ -35,13 +35,13 @@ def check_fault_tolerance(setup: InspectedSetup) -> Iterator[DesignDiagnosis]:
     group = setup.group
     if group is None:
         if not setup.ledger:
-            reason = "There is no ledger and no file of a group, so one process is assumed."
+            reason = "There is no database and no file of a group, so one process is assumed."
             yield report_unchecked("group", reason, _NAME_GROUP_FOLDER_ADVICE)
         reason = "One process survives no failure. After a restart it asks GitHub for what it missed."
         yield DesignDiagnosis("tolerance", reason, level=DiagnosisLevel.OK)
         yield from _check_gate_without_spare(setup.state)
     elif group.engine is None:
-        reason = "The ledger does not say whether the group uses Raft or etcd."
+        reason = "The database does not say whether the group uses Raft or etcd."
         yield report_unchecked("group", reason, _NAME_GROUP_FOLDER_ADVICE)
     elif group.engine == "pbft":
         yield from _check_pbft_tolerance(group)
@@ -65,7 +65,7 @@ def check_fault_tolerance(setup: InspectedSetup) -> Iterator[DesignDiagnosis]:
 def _check_pbft_tolerance(group: GroupLayout) -> Iterator[DesignDiagnosis]:
     if not (size := len(group.machines)):
         yield report_unchecked(
-            "group", "The ledger does not list the replicas of a PBFT group.", _NAME_GROUP_FOLDER_ADVICE
+            "group", "The database does not list the replicas of a PBFT group.", _NAME_GROUP_FOLDER_ADVICE
         )
         return
     reason = (

@@ -71,11 +71,11 @@ def check_single_points_of_failure(setup: InspectedSetup) -> Iterator[DesignDiag
     if len(users) > 1 and len({*users}) == 1 and users[0]:
         yield DesignDiagnosis(
             f"one-person:{users[0]}",
-            f"All {len(users)} agents have the rights of {users[0]}. All stop if that person leaves or loses them.",
+            f"All {len(users)} agents have the access of {users[0]}. All stop if that person leaves or loses it.",
             "Let some act as another person, or give them `repositories` without `as`.",
         )
     if not setup.ledger:
-        reason = "Tokens, claims, and agents that were added on the terminal are in the ledger."
+        reason = "Tokens, claims, and agents that were added on the terminal are in the database."
         yield report_unchecked("holders", reason)
     holders = [
         holding.by
@@ -103,7 +103,7 @@ def check_queues(setup: InspectedSetup) -> Iterator[DesignDiagnosis]:
     is_single_member = setup.acting_member_count == 1
     for name in (queue for queue in QUEUES if queue not in overview.local):
         if not setup.ledger:
-            yield report_unchecked(name, f"The queue {name} needs a worker. Their tokens are in the ledger.")
+            yield report_unchecked(name, f"The queue {name} needs a worker. Their tokens are in the database.")
         elif not setup.list_worker_tokens(name):
             yield DesignDiagnosis(
                 f"no-worker:{name}",

@@ -72,7 +72,7 @@ def offer_conventions(terminal: Terminal, *, may_ask: bool, is_policy_new: bool)
         print_safe_text("\n".join(number_rows([_describe(convention) for convention in conventions])))
     if not may_ask:
         if conventions:
-            print_safe_text("Nothing of this is set. To choose, run `ecos up` on a terminal, without --yes.")
+            print_safe_text("Nothing of this is set.\n  Choose, on a terminal and without --yes: `ecos up`")
         return
     if conventions:
         _save(choose_rows("Should ecos do the same?", conventions), settings.policy_file)

@@ -97,7 +97,7 @@ class AgentChanged(FeatureInbound):
     """A placeholder that is the same for all of these inbounds, which keeps them in order."""
 
     def describe(self, log: LogFormatter) -> str:
-        return f"the operator changed the agent {self.name}"
+        return f"the terminal changed the agent {self.name}"
 
 
 @kind("claim-due")
@@ -109,7 +109,7 @@ class ClaimDue(FeatureInbound):
     """Whether ecos has run for long enough to have heard from the holder."""
 
     def describe(self, log: LogFormatter) -> str:
-        return f"the claim of {log.format_item(self.item)} needs a look"
+        return f"the claim of {log.format_item(self.item)} is due for a check"
 
 
 @kind("claim-interrupted")

@@ -40,7 +40,7 @@ class PinsCalled(FeatureInbound):
     obstacle: PinObstacle | None = None
 
     def describe(self, log: LogFormatter) -> str:
-        return f"a runner tested {log.format_item(self.item)} without stand-ins"
+        return f"a runner tested {log.format_item(self.item)} without unmerged libraries"
 
 
 @kind("announced-push-found")
@@ -87,7 +87,7 @@ class CommitTested(Fact):
         PULL_TESTS.put(branch, self.item, tests, index)
 
     def describe(self, log: LogFormatter) -> str:
-        condition = " with stand-ins" if self.result.stand_ins else ""
+        condition = " with unmerged libraries" if self.result.stand_ins else ""
         has_failures = self.result.has_old_failures or self.result.unchecked_commands
         outcome = "had no new failure" if has_failures else "passed its tests"
         return f"{log.format_item(self.item)} {outcome} at {self.result.commit[:7]}{condition}"
@@ -106,7 +106,7 @@ class PinsHeldUp(Fact):
         PULL_TESTS.put(branch, self.item, tests, index)
 
     def describe(self, log: LogFormatter) -> str:
-        return f"the pins of {log.format_item(self.item)} are held up: {self.obstacle.stage}"
+        return f"the pins of {log.format_item(self.item)} are blocked: {self.obstacle.stage}"
 
 
 def decide_test_report(inbound: Inbound, situation: Situation) -> Decision:

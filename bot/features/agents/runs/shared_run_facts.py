@@ -60,7 +60,7 @@ class MemberChanged(Fact):
         SHARED_RUN_MEMBERS.put(branch, self.item, self.member, index)
 
     def describe(self, log: LogFormatter) -> str:
-        return f"{log.format_item(self.item)} has its place in a joint run"
+        return f"{log.format_item(self.item)} is in a run with one pull request per repository"
 
 
 @kind("member-left")
@@ -76,7 +76,7 @@ class MemberLeft(Fact):
             AGENT_RUNS.put(branch, self.item, replace(run, pull=None), index)
 
     def describe(self, log: LogFormatter) -> str:
-        return f"{log.format_item(self.item)} left its joint run"
+        return f"{log.format_item(self.item)} left its run with one pull request per repository"
 
 
 @kind("work-delivered")

@@ -143,7 +143,7 @@ class _ConnectionRights:
         if session.strategy is NoteConsistencyStrategy.STRONG:
             raise UserMistake("a strong session has no Yjs document: use `ecos session` or the tools")
         if session.item.repo not in caller.works:
-            return session, "nothing was stored: writing needs triage rights on the session's issue"
+            return session, "nothing was stored: writing needs triage access on the session's issue"
         return session, None if session.closed is None else SESSION_CLOSED_MESSAGE
 
     async def register_client_ids(self, clients: Collection[int]) -> None:

@@ -56,7 +56,7 @@ class WorkerRoster(Record):
             frozenset(repo for repo, role in zip(repos, roles, strict=True) if role.is_at_least(permission))
             for permission in (Permission.READ, Permission.TRIAGE)
         )
-        trouble = None if works else "has triage rights in no repository"
+        trouble = None if works else "has triage access to no repository"
         return RosterCandidate(replace(profile, name=f"@{user.login}"), sees, works, trouble=trouble)
 
     async def _fetch_person(self, login: str) -> Actor:

@@ -142,7 +142,7 @@ class HoldTools:
         if not_notified := sorted(mentioned_logins.keys() - {login.casefold() for login in notified}):
             message += (
                 f" Not notified: {', '.join(not_notified)}."
-                f" ecos notifies up to {MAX_NOTIFIED_PEOPLE} people, who need triage rights there."
+                f" ecos notifies up to {MAX_NOTIFIED_PEOPLE} people, who need triage access there."
             )
         return build_success(message, caller.describe_status(item))
 

@@ -131,7 +131,7 @@ class NextIssueTool:
         taken_count = counts["taken"] + counts["ready"]
         blocked = counts["blocked"]
         on_hold = f", {counts['on_hold']} on hold for a person" if "on_hold" in counts else ""
-        tally = f"{taken_count} taken or given back, {blocked} blocked{on_hold}"
+        tally = f"{taken_count} taken or given up, {blocked} blocked{on_hold}"
         message = f"Nothing is ready for {caller.holder}: {tally}."
         outcome: tools.NextOutcome = {
             "ok": False,

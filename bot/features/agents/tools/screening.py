@@ -24,8 +24,8 @@ RIGHTS_CACHE_DURATION = Duration(900_000)
 MAX_NAMED_ISSUES_PER_BARRIER = 3
 """The maximum number of skipped issues that a message names for each barrier."""
 HIDDEN_RIGHTS_TEXT = (
-    "in a repository where GitHub does not tell ecos who has triage rights "
-    "(start `ecos serve` with a token that may push there)"
+    "in a repository where GitHub does not tell ecos who has triage access "
+    "(start ecos with a token that may push there)"
 )
 
 

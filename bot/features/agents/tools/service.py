@@ -215,7 +215,7 @@ class ClaimTools:
         note = params.note and validate_text("note", params.note)
         outcome = await self._submit_and_answer(caller, call, "{} is released.", note)
         if outcome["ok"] and (release_times := list_excess_release_times(call.item, caller.state)):
-            outcome["message"] += f" It was given back {len(release_times)} times, and now waits for a person."
+            outcome["message"] += f" Agents gave up on it {len(release_times)} times, so it now waits for a person."
         work = self.backlog.get_or_build_work(caller)
         if outcome["ok"] and find_stopped_plan(call.item, work):
             outcome["message"] += f" {render_plan_stop(call.item, work, caller.format_item_name)}"
@@ -320,7 +320,7 @@ class ClaimTools:
         result = await self._answer_refusal(caller, refused)
         can_be_claimed = result["work_status"] in (WorkStatus.READY, WorkStatus.IN_REVIEW)
         if can_be_claimed and find_resumable_claim(call, caller.state):
-            result["message"] += " It expired: `claim` with your token takes it back. Then call again."
+            result["message"] += " It expired: `claim` with your token renews it. Then call again."
         if had_note and refused.reason in (WorkRefusalReason.NOT_HOLDER, WorkRefusalReason.UNFINISHED):
             result["message"] += " Your note was not stored: send it with `note`, without a token."
         return result
@@ -365,7 +365,7 @@ class ClaimTools:
         hint = ""
         if is_standing_back(caller.state):
             needs_other_work = False
-            hint = f" Stop your work, and tell the operator: {STANDING_BACK_MESSAGE}."
+            hint = f" Stop your work, and tell whoever runs ecos: {STANDING_BACK_MESSAGE}."
         best = self.backlog.find_best_issue(caller, None, ItemFilter(caller.works)) if needs_other_work else None
         if needs_other_work and message.item in list_agent_claims(caller.holder.agent, caller.state):
             hint = SAME_NAME_HINT if message.item in caller.list_own_claims() else OTHER_INSTANCE_HINT

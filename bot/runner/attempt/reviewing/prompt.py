@@ -106,7 +106,7 @@ _EARLIER_TESTS_SENTENCES = {
         "or the issue asks for other behaviour: check each."
     ),
 }
-_OLD_FAILURES_NOTE = "The base branch has these failures too. That is no finding, unless the issue asks to mend them:\n"
+_OLD_FAILURES_NOTE = "These already fail on the base branch. That is no finding, unless the issue asks to fix them:\n"
 _UNCHECKED_NOTE = "These commands fail on the base branch too, and do not show that anything still passes:\n"
 _UNCOVERED_NOTE = "No test command covers the changed projects in these folders, so nothing has checked them:\n"
 _FIXED_NOTE = "These fail on the base branch, and pass now:\n"
@@ -120,7 +120,7 @@ of the work. `git show HEAD:PATH` has the version to judge.
 _EARLIER_REVIEW_SECTION = """\
 ## The first review
 
-It had the complaints below, and the author has had a round to answer. Review all of the work as it is now, and repeat
+It had the complaints below, and the author has had one chance to fix them. Review all of the work as it is now, and repeat
 a complaint only if you find that it holds.
 """
 _DECISIONS_SECTION = """\

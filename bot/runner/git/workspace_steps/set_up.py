@@ -30,7 +30,7 @@ class SetUpSteps(RemovalSteps):
 
         If they or the ``unmerged_libraries`` among them have changed, the set-up has to run again.
         """
-        async with self._run_locked_step("place the siblings of") as git:
+        async with self._run_locked_step("place the other checkouts of") as git:
             record = self._record
             edits = await self._work_folder.find_edits(git, copies)
             record.unpublished.note_undone(edits, UnpublishedReason.OTHER_REPOSITORY)
@@ -85,7 +85,7 @@ class SetUpSteps(RemovalSteps):
 
     async def write_builds(self, archives: Mapping[str, bytes]) -> None:
         """Give the workspace its own copies of the siblings' ``archives``."""
-        async with self._run_locked_step("copy the siblings' builds for") as git:
+        async with self._run_locked_step("copy the other checkouts' builds for") as git:
             (await self._open_tree(git)).write_builds(archives)
 
     async def _make_room_for(self, git: Git, copies: Sequence[Copy]) -> None:

@@ -28,7 +28,7 @@ questions. You have about {minutes} minutes: write a first answer early, and imp
   there only what the checks need, and what you have seen succeed.
 - Then each `test` command runs, even if an earlier one has failed. The exit code 0 means that it passes.
 - ecos compares the results with those of the base branch, test by test. **Tests that fail today are fine.** They
-  hold nothing up, so do not deselect, skip or ignore them, and never hide an exit code.
+  block nothing, so do not deselect, skip or ignore them, and never hide an exit code.
 - A command that fails today without naming single tests checks nothing. Get it to start, or else leave it out. The
   errors of `tsc` and mypy count as names. Those of a linter do not: leave it out if it fails as the project runs it.
 - **There is no shell.** A command is a program and its arguments, each as one string. `&&`, `|`, `>`, `*`, `$NAME`,
@@ -65,7 +65,7 @@ questions. You have about {minutes} minutes: write a first answer early, and imp
    - **Run each tool as the project does**: with the version, plugins and arguments that its lock file, `tox.ini`, task
      files, hooks or workflows state. Prefer calling that task or hook to imitating it. Add no linter or formatter
      that the project does not run.
-   - Give each tool a command of its own. A script that chains several stops at the first old failure.
+   - Give each tool a command of its own. A script that chains several stops at the first failure.
    - Let a test runner find all its tests, so that new ones count too. It must print the names of failing tests and its
      summary: no silent reporter, no stop at the first failure, and no threshold of coverage. If some of pytest's
      files cannot be imported even with the right packages, add `--continue-on-collection-errors`.
@@ -118,7 +118,7 @@ The commands run in the same container or sandbox as you. Find out which system 
 _CURRENT_COMMANDS_SECTION = """\
 ## The commands so far
 
-Your lists replace these. Keep those that work as they are, mend those that do not, and add what is missing.
+Your lists replace these. Keep those that work as they are, fix those that do not, and add what is missing.
 A leading `cd FOLDER &&` and `NAME=value` show a command's folder and variables, and `***` hides a secret.
 """
 

@@ -101,7 +101,7 @@ class _Looker:
                 return await self._answer_question(clone, files)
         except (Outage, CannotStart, CopyRefused, OSError) as error:
             fault = self._parts.gather_secrets().mask(str(error) or repr(error))
-            self._parts.report(RunnerEvent(event="notice", detail=f"The look at {target.name} has failed: {fault}"))
+            self._parts.report(RunnerEvent(event="notice", detail=f"The preview of {target.name} has failed: {fault}"))
             return Sighting(
                 target.repo,
                 fault=fault[:_MAX_FAULT_CHARS].encode(errors="replace").decode(),

@@ -206,7 +206,7 @@ class _PinJobRun:
     async def _prepare_head_with_unmerged_libraries(self) -> Baseline:
         """Return the baseline that shows what the libraries' new code has fixed. The pins must keep that."""
         return Baseline(
-            self._tester, self._start, await self._gather_with_unmerged_libraries(), "the head with its stand-ins"
+            self._tester, self._start, await self._gather_with_unmerged_libraries(), "the head with unmerged libraries"
         )
 
     async def _test(self, commit: str) -> PassedTests | None:

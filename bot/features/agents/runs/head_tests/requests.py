@@ -49,7 +49,7 @@ class HeadTestAsked(FeatureInbound):
     seen: TrustedHeadSeen
 
     def describe(self, log: LogFormatter) -> str:
-        return f"the operator asked for a test of {log.format_item(self.item)}"
+        return f"the terminal asked for a test of {log.format_item(self.item)}"
 
 
 @kind("head-test-ordered")

@@ -80,7 +80,7 @@ class AttemptEnder:
             message = f"It waits for a person: {describe_hold(need, is_script=is_script)}."
             return types.EndResult(message, asked=True, assumed_dollars=assumed_dollars)
         is_in_review = ending in (AgentAttemptEnding.PULL_REQUEST, AgentAttemptEnding.REPLIED)
-        message = "It is in review." if is_in_review else "It is given back."
+        message = "It is in review." if is_in_review else "It is released."
         return types.EndResult(message, assumed_dollars=assumed_dollars)
 
     def _build_end_call(

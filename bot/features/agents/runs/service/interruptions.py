@@ -35,7 +35,7 @@ def find_interruption(caller: Caller, booking: AttemptBooking) -> tuple[AgentAtt
     if questions and not questions[-1].settled:
         return AgentAttemptEnding.ASKED, "it asked a person"
     if has_withheld_question(item, state) and rules.find_booking_claim(booking, state) is None:
-        return AgentAttemptEnding.ASKED, "it found nothing to mend, so the failed checks run once more"
+        return AgentAttemptEnding.ASKED, "it found nothing to fix, so the failed checks run once more"
     if work.get_status(item) is WorkStatus.ON_HOLD:
         return AgentAttemptEnding.STOPPED, "the issue is on hold"
     if work.get_status(item) is WorkStatus.BLOCKED:

@@ -45,16 +45,16 @@ MANUAL_STEP_REASON = TurnCause.MANUAL_STEP.value
 NOTHING_READY_REASONS = ("nothing-ready", MANUAL_STEP_REASON)
 """The reason codes which say that the runner could work, but no issue is ready for it."""
 SKIP_REASON_TEXTS = {
-    TurnCause.UNVOUCHED: "written by somebody without triage rights (read it, then comment `/ecos approve-text`)",
+    TurnCause.UNVOUCHED: "written by somebody without triage access (read it, then comment `/ecos approve-text`)",
     TurnCause.NO_LABEL: "without the label {label}",
     TurnCause.UNAPPROVED: "filed by ecos or an agent, and not approved (read it, then comment `/ecos approve-text`)",
     TurnCause.NOT_ALLOWED: "asked for by somebody for whom this runner does not work (see `ecos brief`)",
     TurnCause.HIDDEN_RIGHTS: HIDDEN_RIGHTS_TEXT,
     TurnCause.NO_SKILL: "in need of other skills",
-    TurnCause.DECLINED: "given back by this agent (`/ecos release` offers it again)",
+    TurnCause.DECLINED: "given up by this agent (`/ecos release` offers it again)",
     TurnCause.STOPPED: "stopped (`ecos release` for the stopped issue or plan ends that)",
     TurnCause.HELD: "on hold",
-    TurnCause.MANUAL_STEP: "for a person (do the step that `ecos brief` names, then close it)",
+    TurnCause.MANUAL_STEP: "for a person (do the manual task that `ecos brief` names, then close it)",
     TurnCause.WORKFLOWS: "with a changed workflow or local action (`ecos approve --workflows PLAN` shows it)",
     TurnCause.KEPT_ELSEWHERE: "left to the runner that keeps the approved work",
     TurnCause.ELSEWHERE: "with a pull request in another repository",
@@ -66,8 +66,8 @@ SKIP_REASON_TEXTS = {
     TurnCause.FAILED_ALIKE: "waiting since the same change has failed in three repositories (answer a question there)",
     TurnCause.RUNNING: "still running",
     TurnCause.RESERVED: "left to the fallback (`ecos run status` shows its state)",
-    TurnCause.LATER_TESTS: "to be tested again once the other issues have joined",
-    TurnCause.NEXT_OCCURRENCE: "waiting for the next round, since two pull requests would wait for each other "
+    TurnCause.LATER_TESTS: "to be tested again once the other issues are in the pull request",
+    TurnCause.NEXT_OCCURRENCE: "waiting for a merge, since two pull requests would block each other "
     "(merge the open ones)",
     TurnCause.CLOSED_PULL: "held since the plan's pull request was closed (reopen it, or answer the question)",
     TurnCause.BACKOFF: "in a repository where this machine just failed",

@@ -104,7 +104,7 @@ class IssueChangeDetector:
             return AgentAttemptEnding.STOPPED, _LABEL_REMOVED_MESSAGE
         try:
             if item in EDITS.of(state) and not await is_text_trusted(caller, item):
-                advice = "`/ecos approve-text` vouches for the new text"
+                advice = "`/ecos approve-text` approves the new text"
                 return AgentAttemptEnding.STOPPED, f"{_EDITED_MESSAGE}: {advice}"
             change = await self._find_change(caller, item, agent_text_digest) if agent_text_digest else None
         except Outage as outage:

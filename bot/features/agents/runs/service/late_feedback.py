@@ -22,7 +22,7 @@ from bot.state.feature_tables.repair_causes import list_open_repair_requests, li
 from bot.state.model import State
 
 LATE_FEEDBACK_MESSAGE = (
-    "a remark came meanwhile, so the next attempt goes on from this work. Only one of the two counts"
+    "feedback came meanwhile, so the next attempt goes on from this work. Only one of the two counts"
 )
 
 

@@ -76,6 +76,7 @@ def build_profile_row(caller: Caller, name: str, runners: KnownRunners) -> run_l
         reached_daily_limit=reached_limit.value if reached_limit else None,
         assumed_dollars=_sum_assumed_dollars(_list_attempts_ended_today(budget), today),
         reviewing=len(budget.running_reviews),
+        reviewing_own=sum(booking.review in budget.running_reviews for booking in running),
         review_seconds=today.review_time / 1000,
         review_dollars=today.review_cost / MICROS_PER_DOLLAR,
         has_token=is_run_with_token(name, caller.state),
@@ -122,4 +123,5 @@ def _build_run_row(caller: Caller, item: IssueId, run: Run, reports: ReportStore
         review_seconds=total.review_time / 1000,
         review_dollars=total.review_cost / MICROS_PER_DOLLAR,
         activity=reports.get_activity(item, booking.token) if booking else None,
+        last_attempt=last_attempt.number if last_attempt else 0,
     )

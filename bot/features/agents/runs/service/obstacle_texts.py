@@ -10,7 +10,7 @@ from bot.work.status import WorkModel
 
 
 def explain_runner_obstacle(obstacle: TurnCause, budget: ProfileBudget, runner: str) -> str:
-    """Return the message that tells the operator why ``runner`` starts nothing, and what to do about it."""
+    """Return the message that says why ``runner`` starts nothing, and what to do about it."""
     name = budget.profile
     if obstacle is TurnCause.PAUSED and budget.pause:
         return explain_pause(budget.pause, budget)
@@ -20,7 +20,8 @@ def explain_runner_obstacle(obstacle: TurnCause, budget: ProfileBudget, runner: 
         return "Nothing starts, since the runner's disk is nearly full. It goes on once you have freed some space."
     reserved = ", with what running attempts may still use" if budget.is_busy else ""
     option = obstacle.value.replace("_", "-")
-    return f"{name} is at its limit {option} for today (UTC){reserved}. `ecos run set {name} --{option} N` raises it."
+    command = f"`ecos run set {name} --{option} N`"
+    return f"{name} is at its limit {option} for today (UTC){reserved}.\nRaise it: {command}"
 
 
 def explain_pause_or_fault(budget: ProfileBudget, work: WorkModel) -> str:
@@ -33,7 +34,7 @@ def explain_pause_or_fault(budget: ProfileBudget, work: WorkModel) -> str:
             return _explain_missing_program(budget.profile, backoff)
     repos = {backoff.repo for backoff in backoffs if backoff.repo}
     if repos and find_runner_faults(work, repos, budget.now, only_profile=budget.profile):
-        return "A fault holds up the work in at least one repository. `ecos brief` names the fault."
+        return "A fault blocks the work in at least one repository.\nDetails: `ecos brief`"
     return ""
 
 
@@ -43,13 +44,12 @@ def explain_pause(pause: ProfilePause, budget: ProfileBudget) -> str:
     if pause.cause and pause.until:
         return run_listing.explain_automatic_pause(name, pause.cause, format_timestamp(pause.until))
     if budget.account.pause != pause:
-        return f"{name} has the capacity 0 in the roster: see `ecos team`."
-    return f"{name} is paused. `ecos run resume {name}` ends the pause."
+        return f"{name} has the capacity 0 in the team.\nDetails: `ecos team`"
+    return f"{name} is paused.\nResume: `ecos run resume {name}`"
 
 
 def _explain_missing_program(name: str, backoff: RunnerBackoff) -> str:
+    retry = f"The next try is at {format_timestamp(backoff.until)[:19]}Z.\nRetry now: `ecos run resume {name}`"
     if backoff.lacks_bubblewrap:
-        cause = f"bubblewrap does not start, and {name} runs nothing without it. `ecos doctor` says why."
-    else:
-        cause = f"A program that {name} needs did not start. Check that it is installed."
-    return f"{cause} The next try is at {format_timestamp(backoff.until)[:19]}Z; `ecos run resume {name}` tries now."
+        return f"bubblewrap does not start, and {name} runs nothing without it. {retry}\nDiagnose: `ecos doctor`"
+    return f"A program that {name} needs did not start. Check that it is installed. {retry}"

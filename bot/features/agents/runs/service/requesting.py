@@ -33,7 +33,7 @@ class RunsWithOtherPlan(UserMistake):
 def explain_manual_step(caller: Caller, step: IssueId) -> str:
     """Return the message for an operator who asks to run the manual step ``step``."""
     return (
-        f"{caller.format_item_name(step)} is a step for a person, so no agent takes it. "
+        f"{caller.format_item_name(step)} is a manual task, so no agent takes it. "
         f"Close it once it is done, or remove its label {MANUAL_STEP_LABEL} to give it to agents."
     )
 

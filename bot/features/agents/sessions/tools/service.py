@@ -406,7 +406,7 @@ async def _validate_erasure(
     ):
         roles = await caller.access.fetch_agent_roles(caller.grant, [call.item.repo])
         if not roles[call.item.repo].is_at_least(Permission.MAINTAIN):
-            raise UserMistake("to erase what others wrote, you need maintain rights or the terminal")
+            raise UserMistake("to erase what others wrote, you need maintain access or the terminal")
 
 
 def _collect_session_and_copies(session_id: SessionId, item_sessions: dict[SessionId, SessionRecord]) -> set[SessionId]:

@@ -30,7 +30,7 @@ class PlanText(Record):
 
 _REVERT_TEXT = PlanText(
     "Revert merged work",
-    "Each issue takes back the merged pull requests that its title names, with their tests and required versions. "
+    "Each issue reverts the merged pull requests that its title names, with their tests and pins. "
     "All that was merged later must stay, and keep working.",
 )
 
