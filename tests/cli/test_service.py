@@ -104,7 +104,7 @@ async def test_status_reports_that_no_owner_in_the_policy_installed_the_app(tmp_
             told = await status_once(life, lambda report: "the App is installed for" in (report["unserved"] or ""))
 
     assert told["served"] == []
-    assert "the App is installed for none of the policy's owners (octo)" in told["unserved"]
+    assert "the App is installed for none of the owners in ecosystem.yml (octo)" in told["unserved"]
 
 
 @pytest.mark.long
@@ -133,7 +133,7 @@ async def test_status_blames_waiting_work_on_stopped_bot(tmp_path: Path) -> None
             await status_once(life, lambda report: report["waits"])
         _, status, _ = await ecos(life.environment, "status")
 
-    assert ": ecos does not answer: does `ecos serve` run?\n" in status
+    assert ": ecos does not answer: start it with `ecos up`" in status
 
 
 async def test_doctor_reports_mismatched_webhook_secret(tmp_path: Path) -> None:

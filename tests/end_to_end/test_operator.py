@@ -177,7 +177,7 @@ async def test_cli_reports_an_unreachable_bot(tmp_path: Path) -> None:
     code, _, err = await ecos({"ECOS_DATA_DIR": str(data)}, *LINK)
 
     assert code == 1
-    assert "does `ecos serve` run?" in err
+    assert "start it with `ecos up`" in err
 
 
 async def test_cli_with_a_wrong_operator_token_gets_401(tmp_path: Path, observer: Observer | None) -> None:

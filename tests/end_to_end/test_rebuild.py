@@ -79,4 +79,4 @@ async def test_rebuild_check_without_a_ledger_names_the_data_folder(tmp_path: Pa
     code, _, advice = await ecos({"ECOS_DATA_DIR": str(tmp_path)}, "rebuild", "--check")
 
     assert code == 2
-    assert advice.startswith(f"ECOS_DATA_DIR: no ledger in {tmp_path}; ")
+    assert advice.startswith(f"ECOS_DATA_DIR: no database in {tmp_path}; ")

@@ -14,6 +14,7 @@ from typing import Any
 import msgspec
 import pytest
 
+from bot.basics.errors import START_ADVICE
 from bot.basics.vocabulary import DAY
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.github.own import journal
@@ -98,7 +99,8 @@ def test_texts_posted_by_old_release_with_user_token_are_still_recognized_as_own
 async def test_status_verify_and_drafts_commands_read_old_ledger_without_loss(left: str, data: Path) -> None:
     """Fields that a later version added are no difference."""
     environment = {"ECOS_DATA_DIR": str(data)}
-    then = json.loads((LEDGERS / f"{left}.json").read_text("utf-8"))
+    told = (LEDGERS / f"{left}.json").read_text("utf-8")
+    then = json.loads(told.replace("does `ecos serve` run?", START_ADVICE))  # Advice for people may be reworded.
     now = json.loads((await ecos(environment, "status", "--json"))[1])
     verified = await ecos(environment, "log", "verify")
     drafts = await ecos(environment, "drafts")

@@ -288,7 +288,7 @@ async def test_token_that_reached_the_log_is_masked_in_the_transcript(harness):
 async def test_end_that_the_bot_cannot_record_still_charges_time_and_cost(harness):
     claim = harness.claim()
     run_agent(claim, 9, 2)
-    harness.answers = [OperationFailed("runs.end has met a bug"), EndResult("It is given back.")]
+    harness.answers = [OperationFailed("runs.end has met a bug"), EndResult("It is released.")]
 
     await claim.end(AttemptResult(Ending.NO_CHANGE, "nothing was changed"))
 
@@ -311,7 +311,7 @@ async def test_failed_heartbeat_allows_no_push(harness):
 async def test_ending_by_a_bug_says_whether_the_work_was_done(harness, stage, ending):
     claim = harness.claim()
     claim.begin_stage(stage, "working")
-    harness.answers = [EndResult("It is given back.")]
+    harness.answers = [EndResult("It is released.")]
 
     await claim.end(claim.describe_failed_call(OperationFailed("runs.beat has met a bug")))
 

@@ -138,7 +138,7 @@ async def test_second_ctrl_c_exits_the_runner_without_waiting_for_the_bot(lab: L
         assert await runner.process.wait() == 130
         await lab.until(lambda: not is_running(lab.scripts.starts(item)[0].pid))
 
-    assert "was not given back" not in json.dumps(runner.events)
+    assert "was not released" not in json.dumps(runner.events)
 
 
 @pytest.mark.long

@@ -288,7 +288,7 @@ async def test_branches_that_must_be_up_to_date_get_their_base_and_their_pin(tmp
 
         assert await morning.merge() == ["merged", "merged"]
 
-        assert morning.run_git("web", "log", "-1", "--format=%s", "main^2").startswith("Update the required")
+        assert morning.run_git("web", "log", "-1", "--format=%s", "main^2").startswith("Update the pin")
         assert morning.run_git("web", "rev-list", "main^2..main^1").strip() == ""
         await morning.check_fresh_clone("web")
 

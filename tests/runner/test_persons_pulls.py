@@ -137,7 +137,7 @@ async def test_repair_that_leaves_the_persons_failure_pushes_nothing_and_ends_wi
         await desk.comment("/ecos repair add b.txt")
         assert await desk.run(agent) == ["tests-failed", "tests-failed"]
         assert desk.head.sha == own_commit
-        assert any("comment `/ecos repair` with your answer" in text for text in desk.machine.lab.comments(desk.pull))
+        assert any("`/ecos repair TEXT`" in text for text in desk.machine.lab.comments(desk.pull))
         await desk.comment("Never mind, I will do it.")
         assert await desk.run("echo two > a.txt") == []
         await desk.comment("/ecos repair take the word out")
@@ -162,7 +162,7 @@ async def test_agent_learns_of_the_file_that_the_person_broke_and_gets_a_round_i
         assert await desk.run(f'echo new > b.txt; cat "{tmp_path}/prompt" >> "{prompts}"') == ["pull-request"]
         first, second = prompts.read_text().split("# Your task:")[1:]
         assert "totals.json" in first.partition("## What newly fails")[2]
-        assert "mend the files" in second
+        assert "fix the files" in second
         assert any("totals.json" in text for text in desk.machine.lab.comments(desk.pull))
 
 

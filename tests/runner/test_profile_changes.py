@@ -43,7 +43,7 @@ async def test_changed_profile_is_reloaded_only_if_it_is_valid_and_keeps_its_wra
         for text, error in (
             ("claude: {command: [sh", "is not valid YAML"),
             ("claude: {command: [sh], wrapper: [no-such-program]}", "no-such-program"),
-            ("claude: {command: [sh]}", "has no wrapper"),
+            ("claude: {command: [sh]}", "has no isolation"),
             ("other: {command: [sh]}", "no longer has it"),
         ):
             file.write_text(text)

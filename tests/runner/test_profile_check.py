@@ -124,4 +124,4 @@ async def test_profile_check_names_the_agent_and_not_only_its_wrapper(tmp_path):
 
     program, *_ = await check_agent(profile, {"PATH": os.environ["PATH"]}, tmp_path)
 
-    assert program.detail == f"sh, inside the wrapper {shutil.which('env')}"
+    assert program.detail == f"sh, isolated by {shutil.which('env')}"

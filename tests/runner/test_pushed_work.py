@@ -139,7 +139,7 @@ async def test_interrupted_repair_comments_only_once_even_after_a_502_response(t
     await scene.deliver(REPAIR, broke_off=True)
 
     (comment,) = scene.comments
-    assert comment["body"].startswith("**The agent broke off")
+    assert comment["body"].startswith("**The agent exited with an error")
     assert has_agent_mark(comment["body"])
     assert [pull["body"] for pull in scene.pulls] == ["Edited by a person."]
 

@@ -1,4 +1,4 @@
-"""Opens the database read-only for commands, whether the bot runs or not, with the state of now or of an earlier time."""
+"""Opens the database read-only for commands, whether the bot runs or not, with the state of now or of the past."""
 
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager, suppress

@@ -92,7 +92,7 @@ Spoil = Callable[[Bodies], object]
         ),
         (
             lambda g: g[INSTALLATIONS_PATH][0]["account"].update(login="octo"),
-            "warn   installation octo: the policy does",
+            "warn   installation octo: ecosystem.yml does",
         ),
         (lambda g: g[INSTALLATIONS_PATH][0].update(permissions={}), "wrong  installation gerivdb: has not accepted"),
         (

@@ -45,7 +45,7 @@ async def test_doctor_and_status_point_to_rescued_copy_of_deleted_ledger(command
     _, out, err = await ecos({"ECOS_DATA_DIR": str(tmp_path)}, command)
 
     assert (out + err).count("ledger.sqlite.rescued: rename that") == 1
-    assert "no ledger in" not in out + err
+    assert "no database in" not in out + err
 
 
 def test_doctor_warns_about_clock_jump_that_github_has_not_confirmed() -> None:

@@ -39,13 +39,14 @@ def passed(out: str) -> set[str]:
 @pytest.mark.slow
 def test_doctor_lists_problems_first_and_summarizes_passed_checks(ecos: Ecos) -> None:
     short, whole = (ecos("doctor", *more, **NO_CREW) for more in ((), ("--all",)))
-    *problems, drafts, last = short.out.splitlines()
-    words = [line.split()[0] for line in whole.out.splitlines()]
+    *problems, drafts, count, command = short.out.splitlines()
+    words = [line.split()[0] for line in whole.out.splitlines() if not line.startswith(" ")]
 
     assert words == sorted(words, key=["wrong", "warn", "skip", "ok"].index)
-    assert problems == whole.out.splitlines()[: words.index("ok")]
+    assert problems == whole.out.partition("\nok ")[0].splitlines()
     assert drafts == "ok     drafts: written without a model, by comparing words"
-    assert last == f"ok     {words.count('ok')} checks passed: `ecos doctor --all` shows them"
+    assert count == f"ok     {words.count('ok')} checks passed"
+    assert command.endswith("`ecos doctor --all`")
     assert short.code == whole.code == 1
 
 

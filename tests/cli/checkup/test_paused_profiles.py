@@ -11,7 +11,7 @@ pytestmark = pytest.mark.slow
 def test_doctor_warns_of_a_paused_profile_until_it_is_resumed(ecos, monkeypatch):
     harness = RunHarness()
     monkeypatch.setattr("bot.cli.doctor.command.recover_state", lambda _: harness.state)
-    warning = f"warn   profiles: {PROFILE} is paused. `ecos run resume {PROFILE}` ends the pause."
+    warning = f"warn   profiles: {PROFILE} is paused.\n       Resume: `ecos run resume {PROFILE}`"
 
     harness.ask(Set(PROFILE, paused=True))
     assert warning in ecos("doctor").out

@@ -271,7 +271,7 @@ def test_parser_crash_parks_only_the_affected_text_until_next_scan(
         patch.setattr(text_parsing, "read_links", broken)
         told = run("scan", target, "--json")
 
-    assert "could not be handled: `ecos parked`" in told.err
+    assert "`ecos parked`" in told.err
     assert collect_confirmed_links(whole) - collect_confirmed_links(json.loads(told.out)) <= {"api#3 depends-on lib#1"}
     assert "IndexError" in run("parked").out
     recovered = run.scan(target)

@@ -161,8 +161,8 @@ def test_practice_that_is_ended_while_its_agent_works_does_not_say_that_the_work
 
     printed = output.read_text()
     assert "is kept" not in printed
-    assert "Their work is deleted with the practice" in printed
-    assert "The work is deleted when the practice ends" in printed
+    assert "Their work is deleted with the sandbox" in printed
+    assert "The work is deleted when the sandbox ends" in printed
     assert [*(tmp_path / "tmp").iterdir()] == []
 
 

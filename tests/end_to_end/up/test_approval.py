@@ -81,7 +81,7 @@ async def test_no_test_runs_once_the_runners_wrapper_is_gone_from_its_profile(la
         await up.says("Nothing can start")
         write_profile(laptop, test=["check"])
         _, output = await laptop.run("doctor", "--all")
-    assert "has lost its wrapper" in output
+    assert "has lost its isolation" in output
     assert "240 min a day" in output
     assert not (laptop.folder / "ran").exists()
 

@@ -238,9 +238,7 @@ async def test_user_finishes_a_plan_through_the_dashboard_of_an_installed_wheel(
         await up.says("has a draft")
         await move_chart_to_app(laptop)
         apart = ("combobox", "How many pull requests", "One pull request for each issue")
-        await browser.visit(
-            "", ("link", "Review the proposed"), ("value", "N2.needs", "N1"), apart, ("button", "Approve")
-        )
+        await browser.visit("", ("link", "Review the draft"), ("value", "N2.needs", "N1"), apart, ("button", "Approve"))
 
         (first,) = await up.until(lambda: laptop.list_pulls("core"))
         wish = ("textbox", "What should the agent change", "Store the weight too.")
@@ -271,7 +269,7 @@ async def test_plan_in_together_mode_is_reviewed_and_merged_in_order_from_the_da
         await browser.visit("", ("button", "Split"))
         await up.says("has a draft")
         await move_chart_to_app(laptop)
-        proposal = (("link", "Review the proposed"), ("value", "N2.needs", "N1"))
+        proposal = (("link", "Review the draft"), ("value", "N2.needs", "N1"))
         await browser.visit("", *proposal, ("button", "Approve"))
 
         await up.says("opened noor/app#")

@@ -31,7 +31,7 @@ async def test_newcomer_gets_tested_work_in_two_private_repositories(laptop):
         await submit("/actions/new-plan", **box, **parse_form_fields(preview, "/actions/new-plan"))
         proposal = await up.says("Read and approve it: ")
         home = (await browser.get("/")).text
-        assert "A proposal waits for your approval" in home
+        assert "A draft waits for your approval" in home
         assert home.count("Review the draft") == 1
         assert "ecos sees no tests to run in noor/app" in (await browser.get(proposal)).text
 

@@ -122,5 +122,5 @@ def test_checkout_runs_the_work_of_several_profiles_only_if_bubblewrap_shows_the
 
     chooser.check_may_run(profiles["kilo"], ["shop/core"])
     for name in ("listed", "free"):
-        with pytest.raises(Misconfigured, match="outside its wrapper"):
+        with pytest.raises(Misconfigured, match="outside its isolation"):
             chooser.check_may_run(profiles[name], ["shop/core"])

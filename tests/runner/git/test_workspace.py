@@ -257,7 +257,7 @@ async def test_workspace_removal_preserves_unpushed_work(origin: FakeGitOrigin) 
 @long
 @posix
 @pytest.mark.parametrize(
-    ("variables", "fate"), [({}, "is kept in"), ({"ECOS_DEMO_CONFIG": "config"}, "is deleted when the practice ends")]
+    ("variables", "fate"), [({}, "is kept in"), ({"ECOS_DEMO_CONFIG": "config"}, "is deleted when the sandbox ends")]
 )
 async def test_rejected_push_reports_remote_message_and_where_work_is_kept(origin, variables, fate) -> None:
     origin.environment |= variables

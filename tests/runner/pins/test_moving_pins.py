@@ -246,7 +246,7 @@ async def test_person_is_asked_for_a_release_and_failed_ci_starts_no_repair_mean
     assert await plan.run_once() == []
 
     assert read_app_file(plan, "version") == "1.1.0"
-    assert plan.list_app_subjects() == ["Show the half", "Update the required version: api 1.1.0"]
+    assert plan.list_app_subjects() == ["Show the half", "Update the pin: api 1.1.0"]
     fail_ci(plan)
     await plan.run_once(daily_attempts=3)
     assert len(plan.read_prompts()) == 2

@@ -114,7 +114,7 @@ async def test_link_that_fails_uses_no_attempt_and_is_named(tmp_path):
 
         assert plan.read_prompts() == []
         brief = (await plan.run_command("brief")).replace("`", "")
-        assert "a library cannot be linked into it with ls ../api/missing" in brief
+        assert "library cannot be installed in it with ls ../api/missing" in brief
         assert "may be at fault" not in brief
 
 

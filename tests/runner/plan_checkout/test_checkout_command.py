@@ -107,7 +107,7 @@ def test_work_of_a_wrapped_or_unknown_profile_runs_with_no_other(tmp_path):
     chooser = ProfileChooser(pulls, folder, {"HOME": str(tmp_path)})
 
     chooser.check_may_run(chooser.choose_profile("shop/boxed"), ["shop/plain"])
-    with pytest.raises(Misconfigured, match="outside its wrapper"):
+    with pytest.raises(Misconfigured, match="outside its isolation"):
         chooser.check_may_run(chooser.choose_profile("shop/plain"), ["shop/boxed"])
     with pytest.raises(Misconfigured, match="unknown here"):
         chooser.choose_profile("shop/remote")

@@ -53,5 +53,5 @@ async def test_work_that_a_remark_has_overtaken_is_not_pushed_and_goes_to_an_age
 
     await attempt.run("all", token=11)
 
-    assert all(words in attempt.prompts[1] for words in (KEPT_WORK, "has a new remark", "> Wrote the soup."))
+    assert all(words in attempt.prompts[1] for words in (KEPT_WORK, "has new feedback", "> Wrote the soup."))
     assert attempt.workspace.pushes == ["all"]

@@ -168,5 +168,5 @@ async def test_mark_that_cannot_be_removed_stops_no_run_and_is_named_in_its_log(
         mark.mkdir()
 
     assert (await tester.run(HEAD, SURROUNDINGS)).has_passed
-    assert "`install` has worked, but still counts as a proposal" in tester.log.read_text()
+    assert "`install` has worked, but still counts as unproven" in tester.log.read_text()
     assert all(mark.name in tester.log.read_text() for mark in marks)

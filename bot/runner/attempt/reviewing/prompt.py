@@ -120,7 +120,7 @@ of the work. `git show HEAD:PATH` has the version to judge.
 _EARLIER_REVIEW_SECTION = """\
 ## The first review
 
-It had the complaints below, and the author has had one chance to fix them. Review all of the work as it is now, and repeat
+It had the complaints below, and the author has had one chance to fix them. Review all the work as it is now, and repeat
 a complaint only if you find that it holds.
 """
 _DECISIONS_SECTION = """\

@@ -57,7 +57,7 @@ def test_concurrent_next_calls_get_different_issues(harness: AgentHarness) -> No
     results = [*map(harness.wait_for_result, [harness.start_call("ada", Next()) for _ in range(5)])]
 
     assert len({result["item"] for result in results if result["ok"]}) == 4
-    assert results[-1]["message"] == "Nothing is ready for ada: 4 taken or given back, 0 blocked."
+    assert results[-1]["message"] == "Nothing is ready for ada: 4 taken or given up, 0 blocked."
 
 
 @pytest.mark.guard

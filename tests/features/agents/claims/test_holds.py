@@ -198,7 +198,7 @@ def test_issue_released_three_times_waits_for_a_person_if_the_policy_sets_that_l
     assert ("now waits for a person" in released["message"]) is limited
     assert ("1 on hold" in harness.call("ada", Next(repository="WAZAA"))["message"]) is limited
     assert (CHORE not in harness.list_ready_issues()) is limited
-    assert ["given back 3 times" in line for line in render_brief_lines(harness)] == [True] * limited
+    assert ["gave up 3 times" in line for line in render_brief_lines(harness)] == [True] * limited
     harness.comment_and_settle("tom", CHORE, "/ecos release")
     assert CHORE in harness.list_ready_issues()
     assert harness.call("ada", Next(repository="WAZAA"))["ok"]
@@ -240,7 +240,7 @@ def test_block_and_ask_on_an_expired_claim_explain_how_to_continue() -> None:
     token = claim(harness)
     harness.wait(70 * MINUTE)
 
-    assert "takes it back" in harness.call("ada", Ask(CHORE, "UUID?", token))["message"]
+    assert "renews it" in harness.call("ada", Ask(CHORE, "UUID?", token))["message"]
     assert "note was not stored" in harness.call("ada", Block(CHORE, OTHER, token, "A"))["message"]
 
 

@@ -194,7 +194,7 @@ def test_context_shows_the_pull_request_and_last_note_of_a_finished_blocker(harn
 def test_expired_claim_can_be_resumed_by_its_holder_with_the_old_token(harness: AgentHarness) -> None:
     token = harness.call("ada", Claim(CHORE, "10m"))["token"]
     harness.wait(11 * MINUTE)
-    assert "takes it back" in harness.call("ada", Done(CHORE, token))["message"]
+    assert "renews it" in harness.call("ada", Done(CHORE, token))["message"]
     assert not harness.call("bob", Claim(CHORE, token=token))["ok"]
 
     assert harness.call("ada", Claim(CHORE, token=token))["token"] == token

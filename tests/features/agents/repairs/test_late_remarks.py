@@ -131,7 +131,7 @@ def test_attempt_that_a_remark_has_overtaken_is_not_listed_as_stopped(is_repair)
 
     page = Visitor(harness, "anna").html(f"/issues/{job.item.replace('#', '/')}")
 
-    assert page.count("continued by the next attempt, with a new remark") == 1
+    assert page.count("continued by the next attempt, with new feedback") == 1
 
 
 def test_prompt_has_remarks_of_all_origins_in_their_order_in_time():

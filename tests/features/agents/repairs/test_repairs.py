@@ -242,7 +242,7 @@ def test_expired_repair_claim_can_be_resumed_with_its_token(shift: RepairHarness
     shift.fail()
     token = shift.next()["token"]
     shift.wait(HOUR + MINUTE)
-    assert "takes it back" in shift.call("ada", Done(ISSUE, token))["message"]
+    assert "renews it" in shift.call("ada", Done(ISSUE, token))["message"]
     resumed = shift.call("ada", Claim(ISSUE, token=token))
     assert (resumed["token"], resumed["needs_repair"]) == (token, FAILED)
     shift.settle()
@@ -264,7 +264,7 @@ def test_expired_claim_can_be_resumed_only_if_the_open_pull_request_is_the_agent
     by = "anna" if account == "fork" else account
     shift.do(replace(OPEN_PULL_ACT, by=by, body="Closes #31", fork=account == "fork"))
     done = Done(ISSUE, token, pull_request=PULL)
-    assert ("takes it back" in shift.call(agent, done)["message"]) is own
+    assert ("renews it" in shift.call(agent, done)["message"]) is own
     assert shift.call(agent, Claim(ISSUE, token=token))["ok"] is own
     assert shift.call(agent, done)["ok"] is own
     shift.fail()

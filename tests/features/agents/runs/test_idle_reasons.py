@@ -15,7 +15,7 @@ from tests.features.agents.claims.harness import MINUTE, build_grant
 from tests.features.agents.runs.run_harness import PROFILE, RunHarness, start_polling
 from tests.runner_calls import EVERYBODY
 
-HELD_UP = "  runner: connected, but held up for the reason above"
+HELD_UP = "  runner: connected, but blocked for the reason above"
 
 
 def describe_runner(harness):
@@ -28,7 +28,7 @@ def test_status_says_whether_a_runner_asks_for_work():
     harness = RunHarness()
     harness.deliver(harness.job())
     harness.wait(MINUTE)
-    advice = f"If you have not started one, run `ecos run --agent {PROFILE}`"
+    advice = f"Start one: `ecos run --agent {PROFILE}`"
     assert advice in describe_runner(harness)
 
     harness.next()
@@ -114,7 +114,7 @@ def test_each_profile_is_held_up_by_a_base_that_failed_for_both_at_one_issue():
 
     obstacles = [profile.obstacle for profile in harness.listing().profiles]
 
-    assert ["A fault holds up" in obstacle for obstacle in obstacles] == [True, True]
+    assert ["A fault blocks" in obstacle for obstacle in obstacles] == [True, True]
 
 
 def test_status_marks_a_cost_that_is_only_assumed():

@@ -40,13 +40,13 @@ def test_no_agent_gets_a_manual_step_even_after_a_request_to_run_it(policy):
     step = mark(harness, harness.issue)
 
     idle = harness.next()
-    assert (idle.reason, "1 for a person (do the step" in idle.message) == ("manual-step", True)
-    assert "is a step for a person" in harness.next(plan=None, issue=step).message
+    assert (idle.reason, "1 for a person (do the manual task" in idle.message) == ("manual-step", True)
+    assert "is a manual task" in harness.next(plan=None, issue=step).message
     assert not harness.call("ada", Next(plan=harness.plan))["ok"]
     assert harness.call("ada", Ready(plan=harness.plan))["ready"] == []
     assert not harness.call("ada", Claim(step))["ok"]
     assert harness.ask(Inspect(harness.plan)).issues == ()
-    with pytest.raises(UserMistake, match="is a step for a person"):
+    with pytest.raises(UserMistake, match="is a manual task"):
         harness.ask(runs.Request(step, PROFILE))
 
     harness.act_and_settle(acts.RemoveLabel, "anna", step, MANUAL_STEP_LABEL)

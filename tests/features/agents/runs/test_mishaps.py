@@ -105,7 +105,7 @@ def test_forbidden_permission_lookup_is_reported_and_not_repeated_for_each_autho
     before = len(harness.world.journal)
 
     for _ in range(3):
-        assert "GitHub does not tell ecos who has triage rights" in harness.next().message
+        assert "GitHub does not tell ecos who has triage access" in harness.next().message
         harness.wait(MINUTE)
 
     asked = [entry.path for entry in harness.world.journal[before:] if isinstance(entry, Requested)]

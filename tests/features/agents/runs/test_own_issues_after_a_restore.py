@@ -42,6 +42,6 @@ def test_own_issue_is_said_to_lack_its_approval_and_runs_once_it_has_one(way, lo
     assert refusal.job is None
     assert "1 filed by ecos or an agent" in refusal.message
     assert brief.count("was filed by ecos or an agent") == 1
-    assert "triage rights" not in refusal.message + brief + laptop.list_roll_up_texts(PLAN)[-1]
+    assert "triage access" not in refusal.message + brief + laptop.list_roll_up_texts(PLAN)[-1]
     laptop.tell("/ecos approve-text", TOUR)
     assert laptop.find_job().job.item.endswith(TOUR)

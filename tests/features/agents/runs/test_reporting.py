@@ -175,9 +175,9 @@ def test_transferred_issue_keeps_exactly_one_run_comment() -> None:
         (AgentAttemptEnding.SIGN_IN, f"`{PROFILE}` is paused: it was not signed in"),
         (AgentAttemptEnding.SIGNING, "could not be signed. Unlock your signing key"),
         (AgentAttemptEnding.PUSH_FAILED, "the push or the pull request failed"),
-        (AgentAttemptEnding.CLONE_FAILED, "it could not be cloned, its base branch is missing, or the disk"),
-        (AgentAttemptEnding.BUG, "waits: ecos met a bug. Any work is kept"),
-        (AgentAttemptEnding.BUG_AFTER_WORK, "waits: ecos met a bug. The finished work is kept"),
+        (AgentAttemptEnding.CLONE_FAILED, "it could not be cloned"),
+        (AgentAttemptEnding.BUG, "ecos met a bug. Any work is kept"),
+        (AgentAttemptEnding.BUG_AFTER_WORK, "ecos met a bug. The finished work is kept"),
     ],
 )
 def test_brief_reports_a_runner_failure_until_the_next_job_starts(ending: AgentAttemptEnding, said: str) -> None:

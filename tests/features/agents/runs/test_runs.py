@@ -174,7 +174,7 @@ def test_runner_takes_only_issues_written_or_approved_by_a_person_with_rights() 
     harness.comment_and_settle("anna", harness.issue, "/ecos stop")
     wish = harness.create_issue("rita", "WAZAA", "A wish")
     harness.comment_and_settle("anna", wish, f"Part of {harness.plan}")
-    assert "1 written by somebody without triage rights" in harness.next().message
+    assert "1 written by somebody without triage access" in harness.next().message
     harness.wait(5 * MINUTE)
     harness.comment_and_settle("anna", wish, "/ecos approve-text")
     harness.end(job := harness.job(), AgentAttemptEnding.CRASHED)

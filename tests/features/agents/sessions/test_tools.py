@@ -76,7 +76,7 @@ def test_session_is_shown_and_restored_at_a_past_time_without_erased_notes(harne
         assert (texts(past["notes"]), past["findings"]) == (["secret", "first"], [])
         assert past["since"] == "Since then: 1 finding by bob; bob joined."
     for what in (secret["id"], "all"):
-        with pytest.raises(UserMistake, match="maintain rights"):
+        with pytest.raises(UserMistake, match="maintain access"):
             harness.call("bob", SessionErase(PLAN, what))
     harness.call("ada", SessionErase(PLAN, secret["id"]))
     harness.call("bob", SessionNote(PLAN, "new"))

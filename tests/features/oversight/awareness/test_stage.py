@@ -201,7 +201,7 @@ def test_plan_that_waits_only_for_another_plan_names_that_work_and_needs_nobody(
 
     stage = read_stage(night)
 
-    assert (stage.label, stage.is_held) == (f"Waits for {awaited}", False)
+    assert (stage.label, stage.is_held) == (f"Blocked by {awaited}", False)
     night.comment_and_settle("anna", night.plan, "/ecos track")
     home = Visitor(night, "anna").html("/")
     assert stage.label in home

@@ -261,7 +261,7 @@ def test_comment_asks_for_the_approval_as_soon_as_a_delayed_proposal_is_posted()
     assert "Being planned" in harness.read_opening()
     harness.world.handle = handle
     harness.wait(4 * MINUTE)
-    assert "A proposal waits for your approval" in harness.read_opening()
+    assert "A draft waits for your approval" in harness.read_opening()
 
 
 @pytest.mark.slow

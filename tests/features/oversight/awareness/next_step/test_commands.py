@@ -20,7 +20,7 @@ def test_comment_that_the_report_of_a_stopped_merge_names_merges_the_plan():
     desk.comment_and_settle("anna", desk.plan, "/ecos merge")
     desk.do(acts.Push, FIRST, {"a.py": "2"})
     desk.settle()
-    [command] = re.findall(r"Next: .*`(/ecos .*?)`", desk.read_last_comment())
+    [command] = re.findall(r"Next: .*\n.*`(/ecos .*?)`", desk.read_last_comment())
     desk.end_status()
     desk.settle()
 
