@@ -159,7 +159,7 @@ def _render_report(report: Mapping[str, Any], *, sources: bool) -> Iterator[str]
             label == DiagnosisLevel.UNCHECKED and following and _build_sort_key(following) == _build_sort_key(row)
         )
         if row["mend"] and not row["accepted"] and not next_has_same_fix:
-            yield _wrap_with_label(f"Fix: {row['fix']}")
+            yield _wrap_with_label(f"Fix: {row['mend']}")
         if sources and label in (DiagnosisLevel.WRONG, DiagnosisLevel.WARN):
             yield _wrap_with_label(f"Source: {row['source']}")
     yield ""

@@ -3,9 +3,10 @@
 import pytest
 
 from bot.basics.vocabulary import DAY
-from bot.cli.agents.run_control import _describe_run_state, _render_profile
+from bot.cli.agents.run_control import _describe_run_state, _format_attempts, _render_profile
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api.run_listing import List, RunRow
+from tests.features.agents.runs.review_harness import begin_review
 from tests.features.agents.runs.run_harness import PROFILE, RunHarness
 
 
@@ -50,3 +51,26 @@ def test_run_status_flags_a_reached_daily_limit_until_the_next_day():
     assert f"`ecos run set {PROFILE} --daily-attempts N`" in render_status()
     harness.wait(DAY)
     assert "limit reached" not in render_status()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("reviewer", "state"), [(PROFILE, "0 running, 1 reviewing"), ("critic", "1 running")])
+def test_run_status_counts_an_agent_that_reviews_its_own_attempt_once(reviewer, state):
+    harness = RunHarness()
+    begin_review(harness, harness.job(), reviewer=reviewer)
+
+    row = next(row for row in harness.listing().profiles if row.name == PROFILE)
+
+    assert next(_render_profile(row)) == f"{PROFILE}: {state}"
+
+
+@pytest.mark.slow
+def test_run_status_counts_a_repair_as_an_attempt_as_the_dashboard_does():
+    harness = RunHarness()
+    harness.deliver(harness.job())
+    harness.comment_and_settle("anna", harness.issue, "/ecos repair Use a UUID.")
+    repair = harness.job()
+
+    (row,) = harness.listing().runs
+
+    assert (repair.attempt, _format_attempts(row)) == (2, "2 (1 repair)")

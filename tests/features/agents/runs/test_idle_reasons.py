@@ -47,7 +47,7 @@ def test_status_does_not_take_the_agent_of_a_token_for_a_profile():
 
     (profile,) = harness.run(harness.request(build_grant("ada"), List())).profiles
 
-    assert [*_render_profile(profile)][-1].endswith("run `ecos run` with the token of ada.")
+    assert [*_render_profile(profile)][-1].endswith("`ecos run` with the token of ada")
 
 
 def test_reached_daily_limit_comes_with_the_command_that_raises_it():
@@ -76,8 +76,9 @@ def test_status_names_what_holds_up_the_runner_in_the_words_of_the_dry_run(cause
         harness.end(harness.job(), AgentAttemptEnding.NO_PROGRAM)
     message = harness.next().message
     (profile,) = harness.listing().profiles
-    _, explanation, *_, runner = _render_profile(profile)
-    assert (explanation, runner) == (f"  {message}", HELD_UP)
+    _, fact, command, *_, runner = _render_profile(profile)
+    assert [fact.strip(), command.strip()] == message.splitlines()
+    assert runner == HELD_UP
 
 
 @pytest.mark.slow

@@ -106,7 +106,7 @@ def test_dropped_issues_and_manual_steps_are_counted_apart():
     night = play_night(WORKS)
     night.act_and_settle(acts.CloseIssue, "anna", night.add(API), False)
     night.act_and_settle(acts.AddLabel, "anna", night.add(API), MANUAL_STEP_LABEL)
-    apart = "1 step for you", "1 dropped"
+    apart = "1 manual task", "1 dropped"
     assert read_position(night) == ("review", "2 issues ready for review", "0 of 3 done", *apart)
     request_merge(night, night.plan)
     night.wait(300_000)

@@ -1,6 +1,9 @@
 """Work that no agent will go on with is among the needs, with its cause and its remedy."""
 
+import dataclasses
 import json
+import re
+from itertools import product
 
 import pytest
 
@@ -23,6 +26,7 @@ from bot.runner_api import runs
 from bot.runner_api.activity import Activity
 from bot.runner_api.run_listing import Set
 from bot.state.feature_tables.ci_runs import MAX_WAIT_FOR_CHECKS
+from bot.text.advice import get_fact, list_command_lines
 from tests.choice import mark_long_except
 from tests.dashboard.visitor import Visitor
 from tests.features.agents.runs.joint_harness import API, WEB, JointHarness
@@ -60,6 +64,19 @@ def test_missing_runner_of_an_agent_with_a_token_is_not_started_by_that_name(lan
 
     assert "`ecos run`" in words
     assert "--agent" not in words
+
+
+@pytest.mark.parametrize("language", Language)
+def test_each_turn_has_its_commands_on_labelled_lines_below_its_fact(language):
+    harness = RunHarness(policy=STRICT)
+    item = harness.get_item_id(harness.issue)
+    in_thread = dataclasses.replace(view(harness), where=harness.state.repositories[item.repo].snapshot)
+
+    for cause, audience in product(TurnCause, (view(harness), in_thread)):
+        words = render_turn(Turn(item, cause, None, "ada"), audience, language)
+
+        assert not re.search("`/?ecos ", get_fact(words)), cause
+        assert all(re.fullmatch(r"\w.*: `/?ecos [^`]*`", line) for line in list_command_lines(words)), words
 
 
 def test_issues_without_a_runner_are_one_need_until_a_runner_for_them_connects():
