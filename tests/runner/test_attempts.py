@@ -256,7 +256,7 @@ async def test_unfinished_or_refused_work_goes_to_the_next_attempt(lab):
 
     _, said = await run_with_lab_profile(lab, "--once", "--slots", "4")
 
-    warns = {item: "broke off" in pull.body for item, (pull,) in lab.pulls().items()}
+    warns = {item: "exited with an error" in pull.body for item, (pull,) in lab.pulls().items()}
     assert warns == {finished: False, idle: False, last: True}
     assert [len(lab.scripts.starts(item)) for item in warns] == [2, 2, 2]
     assert ".env is a file for credentials" in lab.scripts.starts(careless)[1].prompt

@@ -72,7 +72,7 @@ async def test_work_that_an_outage_interrupted_is_kept_and_not_published(machine
 
     await machine.parts.bot.call(SET, Set(PROFILE, paused=False))
     assert await machine.run_once(f"[ -e half.txt ] && {WORK}") == ["pull-request"]
-    assert "broke off" not in machine.lab.pulls()["shop/api#1"][0].body
+    assert "exited with an error" not in machine.lab.pulls()["shop/api#1"][0].body
 
 
 @long

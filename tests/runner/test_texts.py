@@ -141,7 +141,7 @@ def test_harmless_pull_request_template_is_included_unchanged() -> None:
     assert f"\n\n{template}\n\n" in render_pull_description(job(), Report(profile="a"), "", template)
 
 
-@pytest.mark.parametrize(("language", "words"), [("en", "broke off"), ("fr", "s’est interrompu")])
+@pytest.mark.parametrize(("language", "words"), [("en", "exited with an error"), ("fr", "arrêté sur une erreur")])
 def test_description_of_interrupted_work_says_so_only_in_its_verdict_which_a_repair_renews(language, words):
     text = render_pull_description(job(language=language), Report(profile="a", proof=CommitProof(broke_off=True)))
 
