@@ -37,6 +37,7 @@ from bot.cli.plans.next_step import read_next_step
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.installation import is_in_agent_run
 from bot.config.settings import read_settings
+from bot.features.oversight.awareness.next_step.step import StepKind
 from bot.features.oversight.awareness.next_step.wording import StepDescription
 from bot.features.pulls.merging.operations import LIST_OPERATION, REQUEST_OPERATION
 from bot.features.pulls.merging.policy_key import turn_on_merging
@@ -167,8 +168,8 @@ def _confirm_and_merge(environment: Mapping[str, str], asked: ListMerge, sleep_g
         return exit_code
     if not merge_list.pulls:
         step = read_next_step(environment, merge_list.item)
-        hint = (step and step.words) or f"`ecos plan '{merge_list.item}'` shows how far the work is"
-        raise UserMistake(f"nothing of {merge_list.item} can be merged now. {hint}")
+        hint = (step and step.words) or f"Progress: `ecos plan '{merge_list.item}'`"
+        raise UserMistake(f"nothing of {merge_list.item} can be merged now.\n{hint}")
     if not merge_list.is_on:
         _offer_to_enable_merging(environment, merge_list, asked.offers, may_ask=has_terminal() and not yes)
     if not yes and _choose_to_wait(merge_list):
@@ -177,7 +178,9 @@ def _confirm_and_merge(environment: Mapping[str, str], asked: ListMerge, sleep_g
     if not (yes or is_confirmed or _confirm_merge(merge_list, asked)):
         raise UserMistake("nothing was merged")
     call_as_operator(environment, REQUEST_OPERATION, _build_request(asked, merge_list))
-    print_safe_text(f"ecos goes on after Ctrl+C. `ecos merge '{merge_list.item}' --cancel` stops it.", err=True)
+    print_safe_text(
+        f"Merging. ecos goes on after Ctrl+C.\n  Cancel: `ecos merge '{merge_list.item}' --cancel`", err=True
+    )
     with closing(sleep_guard), _prepare_jobs(environment, merge_list) as do_due_jobs:
         final_state = _follow_merge(environment, asked.item, sleep_guard, do_due_jobs)
     exit_code = _report_merge_result(merge_list, final_state, _find_next_step(environment, final_state))
@@ -263,19 +266,24 @@ def describe_merge_list(merge_list: MergeList, *, despite_checks: bool = False) 
 
 def _describe_notes(rows: Iterable[MergeListRow], label: str = "") -> Iterator[str]:
     for group in group_repeated(rows, lambda row: (row.note, row.details)):
-        yield f"{label}{format_item_names([row.item for row in group])} {group[0].note}"
+        facts, *advice = group[0].note_lines or (group[0].note,)
+        yield f"{label}{format_item_names([row.item for row in group])} {facts}"
         yield from format_feedback(group[0].details, indent=3)
+        yield from (f"   {line}" for line in advice)
 
 
 def _describe_steps(row: MergeListRow, *, despite_checks: bool) -> Iterator[str]:
+    facts, *advice = row.note_lines or (row.note,)
     if row.will_stop and not row.is_tested_again:
-        yield f"It will not be merged: it {row.note}"
+        yield f"It will not be merged: it {facts}"
+        yield from advice
         yield from _describe_pins(row)  # The request covers them, and the cause of the stop may pass.
         return
+    if facts:
+        yield f"It {facts}"
     if row.is_tested_again:
-        yield f"It will not be merged unless the failed test passes when ecos runs it again: it {row.note}"
-    elif row.note:
-        yield f"It {row.note}"
+        yield "It merges only if the failed test passes when ecos runs it again."
+    yield from advice
     if row.unawaited_checks:
         yield row.unawaited_checks
     if despite_checks or row.despite_checks:
@@ -344,8 +352,11 @@ def _confirm_merge(merge_list: MergeList, asked: ListMerge) -> bool:
     elif waived := [row.item for row in merge_list.pulls if row.despite_checks]:
         condition += f", except those of {', '.join(waived)}"
     amount = format_count(len(merge_list.pulls), "pull request")
-    if stopping := sum(row.will_stop for row in merge_list.pulls):
-        question = f"{stopping} of {amount} will not be merged. Ask for the merge all the same?"
+    stopping = [row for row in merge_list.pulls if row.will_stop]
+    if stopping and all(row.is_tested_again for row in stopping):
+        question = f"Retest and merge {amount}?"
+    elif stopping:
+        question = f"{len(stopping)} of {amount} will not be merged. Ask for the merge anyway?"
     else:
         question = f"Merge {amount}, {condition}?"
     return click.confirm(question, err=True)
@@ -366,7 +377,7 @@ def _follow_merge(
         held = {row.item for row in news if any(step.state == MergeStepState.HELD for step in row.steps)}
         printed = {(name, note) for name, note in printed if name not in held}
         printed.update((row.item, row.note) for row in news)
-        for line in _describe_notes(replace(row, note=row.short_note or row.note) for row in news):
+        for line in _describe_notes(map(_shorten_note, news)):
             print_safe_text(line, err=wants_json())
         if not progress.is_running or progress.waits_for_runner:
             return progress
@@ -375,6 +386,10 @@ def _follow_merge(
             sleep_guard.set_needed(call_as_operator(environment, LIST, List()).can_go_on)
         do_due_jobs()
         time.sleep(POLL_INTERVAL_SECONDS)
+
+
+def _shorten_note(row: MergeListRow) -> MergeListRow:
+    return replace(row, note=row.short_note, note_lines=()) if row.short_note else row
 
 
 def _prepare_jobs(environment: Mapping[str, str], merge_list: MergeList) -> AbstractContextManager[Callable[[], None]]:
@@ -397,9 +412,14 @@ def _report_merge_result(merge_list: MergeList, final_state: MergeList, next_ste
     message = f"Merged {len(merged)} of {format_count(len(final_state.request), 'pull request')}."
     if final_state.waits_for_runner:
         message += " The rest waits for a runner. Your request stands for a day, and ecos goes on once one is there."
-    elif next_step:
-        message += f" {next_step.words}"
+    elif next_step and not _repeats_repair_advice(next_step, final_state):
+        message += f"\n{next_step.words}"
     return _show_outcome(merge_list, final_state, message.strip(), next_step)
+
+
+def _repeats_repair_advice(next_step: StepDescription, final_state: MergeList) -> bool:
+    advised = {row.item for row in final_state.request if row.has_repair_advice}
+    return next_step.kind is StepKind.REPAIR and next_step.item in advised
 
 
 def _show_outcome(

@@ -12,7 +12,7 @@ from bot.features.pulls.merging.operations import CLOSE_OPERATION
 from bot.features.pulls.merging.request.arguments import ClosePlan, MergeList, MergeStepName, PinSideEffect
 from bot.text.equal_diffs import group_equal, group_repeated
 
-MAX_OPEN_ENTRIES_SHOWN = 10
+MAX_OPEN_TASKS_SHOWN = 10
 
 
 def format_item_names(names: Sequence[str]) -> str:
@@ -61,9 +61,9 @@ def describe_summary(merge_list: MergeList) -> Iterator[str]:
     yield from (pull.old_pins for pull in summary.merged if pull.old_pins)
     if summary.still_open:
         yield f"Still open in {merge_list.item}:"
-    for entry in summary.still_open[:MAX_OPEN_ENTRIES_SHOWN]:
+    for entry in summary.still_open[:MAX_OPEN_TASKS_SHOWN]:
         yield f"  {entry.item or '[ ]'} {collapse_whitespace(entry.title)}"
-    if more := len(summary.still_open[MAX_OPEN_ENTRIES_SHOWN:]):
+    if more := len(summary.still_open[MAX_OPEN_TASKS_SHOWN:]):
         yield f"  {more} more: `ecos status '{merge_list.item}' --all`"
 
 
@@ -76,7 +76,8 @@ def offer_to_close_plan(environment: Mapping[str, str], merge_list: MergeList, *
     if not may_ask:
         if not summary.still_open:
             print_safe_text(
-                f"{plan} can be closed, on the dashboard or on GitHub. In a terminal, `ecos merge` offers it.", err=True
+                f"{plan} can be closed, on the dashboard or on GitHub.\n  Or on a terminal: `ecos merge '{plan}'`",
+                err=True,
             )
         return
     is_confirmed = False

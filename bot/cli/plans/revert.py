@@ -71,14 +71,13 @@ def _show_outcome(preview: RevertPreview, progress: RevertProgress) -> int:
     plan = None if progress.stage == "not-opened" else progress.plan
     if plan:
         message = (
-            f"Opened the plan {plan}. {format_command('up')} makes its pull requests, and so does "
-            f"{format_command('run', '--agent', REVERT_PROFILE)}.\n"
-            f"Next: review it with {format_command('plan', plan)}, and merge it with {format_command('merge', plan)}."
+            f"Opened the plan {plan}.\n"
+            f"  Make its pull requests: {format_command('up')}, or {format_command('run', '--agent', REVERT_PROFILE)}\n"
+            f"  Review: {format_command('plan', plan)}\n"
+            f"  Merge: {format_command('merge', plan)}"
         )
     elif progress.stage == "not-opened":
-        message = (
-            f"The plan could not be opened, so nothing is reverted. {format_command('doctor')} checks its permissions."
-        )
+        message = f"Nothing is reverted: the plan could not be opened.\n  Check permissions: {format_command('doctor')}"
     else:
         message = f"GitHub has not opened the plan yet. ecos goes on, and names it in the thread of {preview.item}."
     result = {

@@ -1,6 +1,6 @@
 """The replies about merging, and the list of a merge as GitHub shows it."""
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from enum import StrEnum
 from typing import ClassVar
 
@@ -35,6 +35,7 @@ from bot.features.pulls.merging.progress.summary import summarize_merge
 from bot.features.pulls.merging.request.arguments import MAX_DETAILED_PULLS
 from bot.features.pulls.merging.request.check_waivers import find_requested_item
 from bot.features.pulls.merging.request.prediction_data import HaltedPull, LeftOut, MergePrediction
+from bot.features.pulls.merging.request.repair_advice import has_repair_advice
 from bot.features.pulls.merging.request.selection import find_open_pulls
 from bot.features.pulls.merging.testing.tested_texts import (
     announce_test,
@@ -46,10 +47,10 @@ from bot.features.pulls.merging.texts import (
     TEXTS,
     announce_method,
     announce_unawaited_checks,
-    describe_harm,
-    describe_stage,
-    explain_note,
-    explain_omission,
+    lay_out_harm,
+    lay_out_note,
+    lay_out_omission,
+    lay_out_stage,
 )
 from bot.features.pulls.merging.thread_lists import render_details_once, render_titled_list
 from bot.orchestrator.say.audience import Audience
@@ -62,6 +63,7 @@ from bot.state.feature_tables.merges import (
     RequestedPull,
 )
 from bot.text.equal_diffs import group_equal
+from bot.text.message_lines import nest_lines, split_advice
 from bot.text.templates import Markdown
 
 
@@ -77,8 +79,11 @@ class MergeRefusalReason(StrEnum):
     NOT_LISTED = "not-listed"
 
 
-NEXT_STEP_RENDERERS = Registry[Callable[[IssueId, Audience, MergePrediction | None], str]]()
-"""The functions that say what comes next at a plan or a pull request. A higher feature knows that."""
+NEXT_STEP_RENDERERS = Registry[Callable[[IssueId, Audience, MergePrediction | None, Collection[IssueId]], str]]()
+"""The functions that say what comes next at a plan or a pull request. A higher feature knows that.
+
+The last argument has the pull requests whose repair the reply offers already.
+"""
 
 
 @kind("merge-release-refused")
@@ -140,7 +145,7 @@ class MergeAccepted(Message):
             prediction = MergePrediction(tuple(row.pull for row in halted), self.left_out, halted)
             ending = _say_how_to_go_on(self.pulls, audience, prediction)
         title = say.accepted(without_ci=_is_without_ci(self.pulls))
-        return f"{render_merge_list(title, self, audience)}{ending}"
+        return f"{render_merge_list(title, self, audience)}{ending}".rstrip()
 
 
 @kind("merge-unconfirmed")
@@ -201,7 +206,7 @@ class MergeFinished(Message):
 def _render_left_out_pulls(left_out: Iterable[LeftOut], audience: Audience) -> str:
     say = TEXTS[audience.language]
     rows = (
-        (row.pull, explain_omission(row, audience, audience.language, PLAN_COMMAND))
+        (row.pull, nest_lines(lay_out_omission(row, audience, audience.language, PLAN_COMMAND)))
         for row in left_out
         if audience.can_see_item(row.pull)
     )
@@ -212,7 +217,7 @@ def _announce_steps(requested: RequestedPull, audience: Audience, *, with_test: 
     """Return the sentences that say what ecos does with a pull request before it merges it."""
     language = audience.language
     reader = PinReader(audience, language)
-    wait = explain_note(requested.note, requested.pull, audience, language) if requested.note else None
+    wait = lay_out_note(requested.note, requested.pull, audience, language) if requested.note else None
     test = announce_test(requested.pull, requested.head, requested.announced_test, audience, language)
     sentences = (
         announce_unawaited_checks(requested, language),
@@ -220,7 +225,7 @@ def _announce_steps(requested: RequestedPull, audience: Audience, *, with_test: 
         announce_pins(requested, reader),
         announce_update(requested, language),
         announce_method(requested, language),
-        TEXTS[language].will_wait(words=wait) if wait else None,
+        TEXTS[language].will_wait(words=nest_lines(wait)) if wait else None,
     )
     return Markdown(" ").join(filter(None, sentences)) + _render_side_effects(requested, reader)
 
@@ -233,11 +238,13 @@ def _render_side_effects(requested: RequestedPull, reader: PinReader) -> Markdow
 
 def _render_foreseen_stop(requested: RequestedPull, audience: Audience) -> str:
     """Say why a pull request will stop. The cause may pass, so also show what the request covers."""
-    stop = _render_stop(requested, audience)
+    facts, advice = _lay_out_stop(requested, audience)
     if requested.is_tested_again:
         steps = _announce_steps(replace(requested, note=None), audience, with_test=True)
-        return f"{stop} {TEXTS[audience.language].tested_again()} {steps}".rstrip()
-    return f"{stop} {render_pins(requested, audience)}".rstrip()
+        announced = f"{TEXTS[audience.language].tested_again()} {steps}"
+    else:
+        announced = render_pins(requested, audience)
+    return f"{facts} {announced}".rstrip() + str(nest_lines(advice))
 
 
 def render_pins(requested: RequestedPull, audience: Audience) -> Markdown:
@@ -247,9 +254,15 @@ def render_pins(requested: RequestedPull, audience: Audience) -> Markdown:
 
 
 def _render_stop(requested: RequestedPull, audience: Audience) -> str:
-    words = describe_stage(requested, audience, audience.language)
+    facts, advice = _lay_out_stop(requested, audience)
+    return f"{facts}{nest_lines(advice)}"
+
+
+def _lay_out_stop(requested: RequestedPull, audience: Audience) -> tuple[str, Markdown]:
+    """Return the facts of a stop, and its lines of advice."""
+    facts, advice = split_advice(lay_out_stage(requested, audience, audience.language))
     side_effects = name_unshown_side_effects(requested, PinReader(audience, audience.language))
-    return f"{words} {side_effects}".rstrip()
+    return f"{facts} {side_effects}".rstrip(), advice
 
 
 def foresee_halts(pulls: Iterable[RequestedPull], halted: Iterable[HaltedPull]) -> tuple[RequestedPull, ...]:
@@ -317,7 +330,7 @@ def _list_many_pulls(pulls: Sequence[RequestedPull], audience: Audience, *, with
     """Yield the order in one row, and then what ecos will do, once for all pull requests that share it."""
     say = TEXTS[audience.language]
     yield render_item_names([requested.pull for requested in pulls], audience)
-    remarks = {
+    steps_by_pull = {
         requested.pull: say.pull_steps(
             side_branch=requested.base if requested.is_for_side_branch else "",
             despite_checks=requested.despite_checks,
@@ -325,8 +338,8 @@ def _list_many_pulls(pulls: Sequence[RequestedPull], audience: Audience, *, with
         )
         for requested in pulls
     }
-    for group in sorted(group_equal(remarks, remarks.get), key=len):
-        if words := remarks[group[0]]:
+    for group in sorted(group_equal(steps_by_pull, steps_by_pull.get), key=len):
+        if words := steps_by_pull[group[0]]:
             names = render_item_names(group, audience) if len(group) < len(pulls) else ""
             yield say.shared_steps(names=names, words=words)
 
@@ -354,7 +367,8 @@ def _say_how_to_go_on(
     if not visible:
         return ""
     item = find_requested_item(visible[0], audience)
-    return " ".join(render(item, audience, prediction) for render in NEXT_STEP_RENDERERS.rows)
+    advised = {requested.pull for requested in pulls if has_repair_advice(requested.stage, requested.note)}
+    return " ".join(render(item, audience, prediction, advised) for render in NEXT_STEP_RENDERERS.rows)
 
 
 def _name_other_pulls(message: MergeFinished, audience: Audience) -> str:
@@ -374,13 +388,13 @@ def say_how_to_close(plan: IssueId, audience: Audience) -> str:
 
 
 def _render_merged_pull(requested: RequestedPull, audience: Audience) -> str:
-    harm = describe_harm(requested.pull, audience, audience.language)
-    remark = harm or explain_merged_gap(requested, audience, audience.language)
-    if not remark and is_landing_overdue(requested.pull, audience):
-        remark = TEXTS[audience.language].landing_unread()
+    harm = lay_out_harm(requested.pull, audience, audience.language)
+    outcome = harm or explain_merged_gap(requested, audience, audience.language)
+    if not outcome and is_landing_overdue(requested.pull, audience):
+        outcome = TEXTS[audience.language].landing_unread()
     reader = PinReader(audience, audience.language)
     pins = (describe_moved_pins(requested.pull, reader), describe_old_pins(requested.pull, reader))
-    return "\n  - ".join((remark or "", *filter(None, pins)))
+    return "\n  - ".join((nest_lines(outcome or Markdown()), *filter(None, pins)))
 
 
 def _render_outcomes(ended: Sequence[RequestedPull], audience: Audience) -> str:

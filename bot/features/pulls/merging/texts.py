@@ -1,4 +1,8 @@
-"""Words the stages and halts of a merge for every view."""
+"""Words the stages and halts of a merge for every view.
+
+A ``lay_out_…`` function returns the facts in one line, and then each piece of advice in a labelled line. The functions
+at the end return the same as one paragraph.
+"""
 
 from collections.abc import Callable, Iterable
 
@@ -7,7 +11,7 @@ from bot.basics.vocabulary import IssueId, Language, PinStage
 from bot.features.pulls.merging.conflicts.texts import explain_mutual_conflict
 from bot.features.pulls.merging.observed.dropped_work import build_drop_note, can_drop_take_out
 from bot.features.pulls.merging.outside.texts import explain_dependent_stop
-from bot.features.pulls.merging.pins.pin_texts import describe_pin_stage
+from bot.features.pulls.merging.pins.pin_texts import lay_out_pin_stage
 from bot.features.pulls.merging.request.check_waivers import find_requested_item, format_command_without_ci
 from bot.features.pulls.merging.request.ended_stops import can_recheck
 from bot.features.pulls.merging.request.prediction_data import HaltedPull, LeftOut, OmissionReason
@@ -44,6 +48,7 @@ from bot.state.feature_tables.repair_causes import find_issue_for_repair
 from bot.state.feature_tables.repairs import is_agent_pull
 from bot.state.views import get_issue_ref
 from bot.system.terminal import shell_quote
+from bot.text.message_lines import join_lines, split_advice
 from bot.text.templates import Markdown, MessageTemplates
 from bot.work.repairs import is_by_script
 
@@ -57,8 +62,10 @@ class _RepairValues(Record):
     is_promised: bool
     """Whether a runner repairs it unasked."""
     is_by_script: bool
+    command: str
+    """The command that asks an agent for the repair, or empty if that would not help."""
     other_way: Markdown
-    """What a person can do other than fix it by hand. It is empty, or a sentence after a blank."""
+    """What to say if there is no such command. It is empty, or a sentence after a blank."""
 
 
 class _NoteValues(Record):
@@ -88,21 +95,21 @@ class _NoteValues(Record):
     is_comment: bool
 
 
-def describe_stage(
+def lay_out_stage(
     requested: RequestedPull, audience: Audience, language: Language, command: str = PLAN_COMMAND
 ) -> Markdown:
     """Describe the stage of a pull request, as the rest of a sentence that begins with its name.
 
     ``command`` is what this reader can run to see the dependencies.
     """
-    if harm := describe_harm(requested.pull, audience, language):
+    if harm := lay_out_harm(requested.pull, audience, language):
         return harm
     if requested.is_fixed:
         return _describe_stop_after_fix(requested.pull, audience, language)
     if requested.stage is MergeStage.WAITING and (wait := _explain_missing_runner(requested, audience, language)):
         return wait
     if requested.note:
-        reason = explain_note(requested.note, requested.pull, audience, language)
+        reason = lay_out_note(requested.note, requested.pull, audience, language)
         if (
             requested.note.cause is MergeCause.TEST_DUE
             and requested.note.test
@@ -116,7 +123,7 @@ def describe_stage(
     has_failing_pin = find_pin_stage(requested.pull, requested.head, audience.state) is PinStage.FAILS
     is_stopped_by_pin = requested.stage is MergeStage.DEPENDENCY and has_failing_pin
     if (requested.stage is MergeStage.WAITING or is_stopped_by_pin) and (
-        words := describe_pin_stage(requested.pull, requested.head, audience, language)
+        words := lay_out_pin_stage(requested.pull, requested.head, audience, language)
     ):
         return words
     result = find_commit_result(requested.pull, requested.head, audience.state)
@@ -127,22 +134,25 @@ def describe_stage(
 
 
 def _describe_repair(pull: IssueId, audience: Audience, language: Language) -> _RepairValues:
-    other_way = _offer_other_way(pull, audience, language)
+    state = audience.state
+    name = get_issue_ref(state, pull)
+    command = f"/ecos repair {name}" if audience.where else f"ecos repair '{name}'"
+    is_offered = may_ask_agent(pull, state) and not is_in_repair(pull, state)
+    other_way = None if is_offered else _explain_missing_offer(pull, audience, language)
     return _RepairValues(
         is_promised=will_runner_repair(pull, audience.work),
-        is_by_script=is_by_script(pull, audience.state),
+        is_by_script=is_by_script(pull, state),
+        command=command if is_offered else "",
         other_way=Markdown(" ") + other_way if other_way else Markdown(""),
     )
 
 
-def _offer_other_way(pull: IssueId, audience: Audience, language: Language) -> Markdown | None:
-    """Return the sentence that says what a person can do about ``pull``, other than fix it by hand."""
+def _explain_missing_offer(pull: IssueId, audience: Audience, language: Language) -> Markdown | None:
+    """Return the sentence that says why no repair of ``pull`` is offered, unless that goes without saying."""
     state = audience.state
     say = TEXTS[language]
     if is_in_repair(pull, state):
         return say.repair_asked()
-    if may_ask_agent(pull, state):
-        return say.repair_offer(name=str(get_issue_ref(state, pull)), is_comment=audience.where is not None)
     if not is_agent_pull(pull, state):
         return None
     issue = find_issue_for_repair(pull, state)
@@ -190,13 +200,19 @@ def _explain_missing_runner(requested: RequestedPull, audience: Audience, langua
         return None
     first = None
     if requested.note and requested.note.cause is MergeCause.TEST_FAULT:
-        first = explain_note(requested.note, requested.pull, audience, language)
+        first = lay_out_note(requested.note, requested.pull, audience, language)
     elif find_pin_obstacle(requested.pull, requested.head, audience.state):
-        first = describe_pin_stage(requested.pull, requested.head, audience, language)
-    return TEXTS[language].two_waits(first=first, second=wait) if first else wait
+        first = lay_out_pin_stage(requested.pull, requested.head, audience, language)
+    return combine_waits(first, wait, language) if first else wait
 
 
-def describe_harm(pull: IssueId, audience: Audience, language: Language) -> Markdown | None:
+def combine_waits(first: Markdown, second: Markdown, language: Language) -> Markdown:
+    """Say the facts of both waits, and then the advice of both."""
+    first_facts, first_advice = split_advice(first)
+    return TEXTS[language].two_waits(first=first_facts, second=second) + first_advice
+
+
+def lay_out_harm(pull: IssueId, audience: Audience, language: Language) -> Markdown | None:
     """Say that the merge of ``pull`` has turned its base branch red, or was overtaken by a push, if it has."""
     landing = LANDINGS.of(audience.state).get(pull)
     if landing is None:
@@ -223,7 +239,7 @@ def _format_pull_url(pull: IssueId, audience: Audience) -> Markdown:
     return Markdown(f"{audience.pages}/{repository}/pull/{pull.number}")
 
 
-def explain_note(
+def lay_out_note(
     note: MergeNote, pull: IssueId, audience: Audience, language: Language, item: IssueId | None = None
 ) -> Markdown:
     """Explain why ``pull`` waits or has stopped, with the macro ``note_CAUSE``. It tells nothing of hidden items.
@@ -297,8 +313,9 @@ def _explain_merge_on_github(
         return say.merge_on_github(reason=str(note.github_only), address=_format_pull_url(pull, audience))
     wait = say.awaits_pins()
     if note.items or note.cause is not MergeCause.TURN:
-        wait = explain_note(replace(note, github_only=None), pull, audience, language, item)
-    return say.merge_on_github_later(reason=str(note.github_only), wait=wait)
+        wait = lay_out_note(replace(note, github_only=None), pull, audience, language, item)
+    facts, advice = split_advice(wait)
+    return say.merge_on_github_later(reason=str(note.github_only), wait=facts) + advice
 
 
 def _find_pull_to_fix(note: MergeNote, pull: IssueId) -> IssueId:
@@ -313,7 +330,7 @@ def _say_how_to_ask(item: IssueId, audience: Audience, language: Language) -> Ma
     return render_merge_command(item, audience, language, options)
 
 
-def explain_omission(row: LeftOut, audience: Audience, language: Language, command: str) -> Markdown:
+def lay_out_omission(row: LeftOut, audience: Audience, language: Language, command: str) -> Markdown:
     """Explain why a pull request is left out. ``command`` is what this reader can run to see its dependencies."""
     if row.unreadable:
         is_named = row.unreadable != row.pull and audience.can_see_item(row.unreadable)
@@ -324,7 +341,7 @@ def explain_omission(row: LeftOut, audience: Audience, language: Language, comma
         wait = explain_untaken_job(row.pull, audience, language)
         return wait or TEXTS[language].omission(why="dropping", names="", command="")
     if row.why is OmissionReason.DROPPED_WORK:
-        return explain_note(build_drop_note(row.dropped), row.pull, audience, language)
+        return lay_out_note(build_drop_note(row.dropped), row.pull, audience, language)
     cycle = list_pulls_in_cycle(row.pull, compute_merge_sequence([row.pull], audience), audience)
     if cycle and row.why is OmissionReason.WAITS:
         return explain_cycle(cycle, audience, language)
@@ -352,13 +369,32 @@ def explain_cycle(others: Iterable[IssueId], audience: Audience, language: Langu
     return TEXTS[language].omission(why="cycle", names=names, command="")
 
 
-def explain_halt(halted: HaltedPull, item: IssueId, audience: Audience, language: Language) -> Markdown:
+def lay_out_halt(halted: HaltedPull, item: IssueId, audience: Audience, language: Language) -> Markdown:
     """Say where a new request for ``item`` would stop at a pull request, or what it would wait for."""
     if halted.note:
-        return explain_note(halted.note, halted.pull, audience, language, item)
+        return lay_out_note(halted.note, halted.pull, audience, language, item)
     head = audience.state.head_commits.get(halted.pull, "")
     if halted.stage is MergeStage.WAITING:
-        pins = describe_pin_stage(halted.pull, head, audience, language, is_foreseen=True)
+        pins = lay_out_pin_stage(halted.pull, head, audience, language, is_foreseen=True)
         return pins or TEXTS[language].awaits_github()
     command = PLAN_COMMAND if audience.where else f"ecos plan '{get_issue_ref(audience.state, halted.pull)}'"
-    return describe_stage(RequestedPull(halted.pull, head, "", halted.stage), audience, language, command)
+    return lay_out_stage(RequestedPull(halted.pull, head, "", halted.stage), audience, language, command)
+
+
+def describe_stage(
+    requested: RequestedPull, audience: Audience, language: Language, command: str = PLAN_COMMAND
+) -> Markdown:
+    return join_lines(lay_out_stage(requested, audience, language, command))
+
+
+def describe_harm(pull: IssueId, audience: Audience, language: Language) -> Markdown | None:
+    lines = lay_out_harm(pull, audience, language)
+    return join_lines(lines) if lines else None
+
+
+def explain_omission(row: LeftOut, audience: Audience, language: Language, command: str) -> Markdown:
+    return join_lines(lay_out_omission(row, audience, language, command))
+
+
+def explain_halt(halted: HaltedPull, item: IssueId, audience: Audience, language: Language) -> Markdown:
+    return join_lines(lay_out_halt(halted, item, audience, language))

@@ -15,7 +15,7 @@ from bot.features.pulls.merging.findings.listing import find_pending_change
 from bot.features.pulls.merging.observed.dropped_work import build_drop_note
 from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.features.pulls.merging.request.repair_advice import is_in_repair, may_offer_repair
-from bot.features.pulls.merging.texts import describe_stage, explain_note
+from bot.features.pulls.merging.texts import describe_stage, lay_out_note
 from bot.lab.sandbox import acts
 from bot.state.feature_tables.merges import MergeStage, RequestedPull
 from tests.features.agents.orders.harness import SCRIPT, OrderHarness
@@ -112,7 +112,7 @@ def test_drop_is_advised_for_an_issue_closed_as_not_planned_only_if_it_ends_the_
     harness.settle()
 
     note = build_drop_note([harness.get_item_id(harness.issue)])
-    words = explain_note(note, harness.pull, view(harness), Language.ENGLISH)
+    words = lay_out_note(note, harness.pull, view(harness), Language.ENGLISH)
     turn = render_turn(find_turn(harness, PULL), view(harness), Language.ENGLISH)
     harness.comment_and_settle("anna", harness.issue, "/ecos drop")
     assert harness.is_open(PULL) == has_other_work

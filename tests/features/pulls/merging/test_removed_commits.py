@@ -8,7 +8,7 @@ from bot.basics.errors import Outage
 from bot.basics.vocabulary import DAY, Language
 from bot.features.pulls.merging.remote.removed_commits import judge_removed_commits
 from bot.features.pulls.merging.request.candidate import WAIT_FOR_GITHUB
-from bot.features.pulls.merging.texts import explain_note
+from bot.features.pulls.merging.texts import lay_out_note
 from tests.features.pulls.merging.canned_harness import HEAD, TIP, CannedDesk, format_time
 from tests.features.pulls.merging.judge_harness import LIB, NOW, list_rows, stop
 
@@ -89,9 +89,9 @@ def test_nothing_merges_while_github_fails_to_list_forced_pushes():
 @pytest.mark.parametrize("language", Language)
 def test_command_in_the_message_quotes_the_name_of_the_base(language):
     note = stop("refused", "removed-commit", names=["$(x)", "b"]).note
-    assert "`git rebase --onto 'origin/$(x)' b`" in explain_note(note, LIB, CannedDesk().audience, language)
+    assert "`git rebase --onto 'origin/$(x)' b`" in lay_out_note(note, LIB, CannedDesk().audience, language)
 
 
 @pytest.mark.parametrize("language", Language)
 def test_message_has_no_command_that_would_keep_one_of_two_removed_branches(language):
-    assert "`git" not in explain_note(stop_with_merges("a", "b").note, LIB, CannedDesk().audience, language)
+    assert "`git" not in lay_out_note(stop_with_merges("a", "b").note, LIB, CannedDesk().audience, language)

@@ -23,15 +23,15 @@ from bot.state.model import State
 from bot.state.views import get_issue_ref
 
 _MESSAGES_BY_STAGE = {
-    "closing": "ecos has yet to close {issue} or some of its work. `ecos why '{issue}'` says why.",
+    "closing": "ecos has yet to close {issue} or some of its work.\n  Why: `ecos why '{issue}'`",
     "due": "The work of {issue} is still in {pull}, which is not merged until ecos takes it out where {profile} runs.",
     "conflict": (
         "The revert of {issue} has conflicts in {pull}, which ecos does not merge until they are resolved. "
         "It gives them to the agent {profile}."
     ),
-    "fault": "The revert of {issue} could not be pushed to {pull}. `ecos run logs '{pull}'` says why.",
+    "fault": "The revert of {issue} could not be pushed to {pull}.\n  Log: `ecos run logs '{pull}'`",
     "out": "Dropped {issue}.",
-    "merged": "{pull} was merged before the work of {issue} was out. `ecos revert '{pull}'` takes all of it back.",
+    "merged": "{pull} was merged before the work of {issue} was out.\n  Revert all of it: `ecos revert '{pull}'`",
     "reopened": "{issue} was reopened, which has ended its drop.",
 }
 

@@ -13,7 +13,9 @@ from bot.findings.markdown import render_details
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import MAX_LIST_ROWS
 from bot.text.escape import quote_as_code
+from bot.text.message_lines import nest_lines, split_advice
 from bot.text.plain import truncate_line
+from bot.text.templates import Markdown
 
 MAX_QUOTE_CHARS = 300
 MAX_EVIDENCE_CHARS = 1_000
@@ -33,7 +35,7 @@ def render_warnings(
         worded = [*dict.fromkeys(_shorten_for_review(row, review_of) for row in worded)]
     evidence_count = min(sum(bool(row.details) for row in worded), MAX_LIST_ROWS)
     room = min(MAX_TOTAL_EVIDENCE_CHARS // max(evidence_count, 1), MAX_EVIDENCE_CHARS)
-    rests = {row: row.words + _render_evidence(row, room, audience) for row in worded}
+    rests = {row: _render_warning(row, room, audience) for row in worded}
     of_items = dict.fromkeys((row.item, rest) for row, rest in rests.items() if not row.anchor)
     rows = render_details_once(of_items, audience)
     rows += (f"{audience.render_item_link(row.item, row.anchor)} {rest}" for row, rest in rests.items() if row.anchor)
@@ -41,8 +43,13 @@ def render_warnings(
 
 
 def _shorten_for_review(warning: WordedWarning, plan: IssueId) -> WordedWarning:
-    words = warning.verdict_words if warning.is_reason_in_review_of(plan) else warning.words
-    return replace(warning, words=words, details=())
+    lines = Markdown(warning.verdict_words) if warning.is_reason_in_review_of(plan) else warning.lines
+    return replace(warning, lines=lines, details=())
+
+
+def _render_warning(warning: WordedWarning, evidence_chars: int, audience: Audience) -> str:
+    facts, advice = split_advice(warning.lines)
+    return f"{facts}{_render_evidence(warning, evidence_chars, audience)}{nest_lines(advice)}"
 
 
 def _render_evidence(warning: WordedWarning, length: int, audience: Audience) -> str:

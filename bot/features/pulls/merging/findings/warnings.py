@@ -20,6 +20,7 @@ from bot.record.comment import build_comment_anchor
 from bot.state.feature_tables.claims import find_closing_pull
 from bot.state.model import State
 from bot.state.views import get_issue_ref
+from bot.text.message_lines import join_lines
 from bot.text.templates import Markdown
 from bot.work.repairs import has_revert_failed
 
@@ -33,13 +34,17 @@ class WordedWarning(Record):
     item: IssueId
     anchor: str
     """The place in the item's thread that it is about, or empty."""
-    words: str
-    """What happened and the next step, as the rest of a sentence that begins with the item's name."""
+    lines: Markdown
+    """What happened, as the rest of a sentence that begins with the item's name, and below it the next step."""
     details: tuple[FindingDetail, ...]
     """The evidence, if the reader may see it."""
     verdict_words: str
     """A short form, for a review that gives the reason elsewhere. It is empty for what is only unfinished."""
     is_about_commits: bool
+
+    @property
+    def words(self) -> str:
+        return str(join_lines(self.lines))
 
     def is_reason_in_review_of(self, plan: IssueId) -> bool:
         """Return whether the review of ``plan`` gives this as the reason for a verdict, or as its reviewer's result."""
@@ -64,12 +69,13 @@ def word_warnings(
         verdict = _word_verdict(warning, language)
         happened = _add_circumstances(finding.words, warning, audience, language)
         is_step_repeated = steps[position + 1 : position + 2] == [steps[position]] and not warning.comment
-        sentences = (verdict, happened, "" if is_step_repeated else steps[position][1])
+        facts = " ".join(filter(None, map(str, (verdict, happened))))
+        lines = "\n".join(filter(None, (facts, "" if is_step_repeated else steps[position][1])))
         row = WordedWarning(
             kind=warning.kind,
             item=warning.item,
             anchor=build_comment_anchor(warning.comment) if warning.comment else "",
-            words=" ".join(filter(None, map(str, sentences))),
+            lines=Markdown(lines),
             details=finding.details if all(map(may_read, (warning.item.repo, *warning.sources))) else (),
             verdict_words=verdict,
             is_about_commits=warning.issue is not None,

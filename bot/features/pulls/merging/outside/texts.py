@@ -12,6 +12,7 @@ from bot.state.feature_tables.shared_runs import list_pull_members
 from bot.state.feature_tables.uses import MANIFEST_SUMMARIES, list_unread_repositories, list_uses
 from bot.state.views import get_issue_ref
 from bot.state.visibility import may_readers_know
+from bot.text.message_lines import split_advice
 from bot.text.templates import Markdown, MessageTemplates
 from bot.work.outside_dependents import list_open_work
 
@@ -40,11 +41,13 @@ def describe_outside_dependents(
     )
     if not unread:
         return known_dependents
-    return TEXTS[language].unread_manifests(
-        known_dependents=known_dependents,
+    facts, advice = split_advice(known_dependents)
+    with_unread = TEXTS[language].unread_manifests(
+        known_dependents=facts,
         names=[*map(audience.render_repo_name, unread[:MAX_NAMED_UNREAD_REPOS])],
         more=len(unread[MAX_NAMED_UNREAD_REPOS:]),
     )
+    return with_unread + advice
 
 
 def has_dependents_to_name(requested: RequestedPull, audience: Audience) -> bool:

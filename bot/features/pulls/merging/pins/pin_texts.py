@@ -21,6 +21,7 @@ from bot.state.feature_tables.landings import is_held_by_library_branch
 from bot.state.feature_tables.merges import RequestedPull, find_merge_request
 from bot.state.feature_tables.pull_tests import find_pin_obstacle, find_pin_stage, list_unmerged_libraries
 from bot.state.views import get_issue_ref
+from bot.text.message_lines import join_lines
 from bot.text.templates import Markdown, MessageTemplates
 
 _TEXTS = MessageTemplates(__file__)
@@ -69,7 +70,13 @@ def _announce_fates(requested: RequestedPull, reader: PinReader) -> Iterator[Mar
             )
 
 
-def describe_pin_stage(
+def describe_pin_stage(pull: IssueId, head: str, audience: Audience, language: Language) -> Markdown | None:
+    """Return the lines of :func:`lay_out_pin_stage` as one paragraph."""
+    lines = lay_out_pin_stage(pull, head, audience, language)
+    return join_lines(lines) if lines else None
+
+
+def lay_out_pin_stage(
     pull: IssueId, head: str, audience: Audience, language: Language, *, is_foreseen: bool = False
 ) -> Markdown | None:
     """Say why ``head`` has not passed without its unmerged libraries, if all that it builds on is merged."""
@@ -93,7 +100,7 @@ def describe_pin_stage(
         is_foreseen=is_foreseen,
     )
     offer = _offer_old_pin(pull, audience, language) if may_keep else None
-    return Markdown(" ").join(filter(None, (words, offer)))
+    return Markdown("\n").join(filter(None, (words, offer)))
 
 
 def _offer_old_pin(pull: IssueId, audience: Audience, language: Language) -> Markdown | None:

@@ -11,7 +11,7 @@ from bot.record.merge_tests import MergeTestRegistration
 UNREADABLE_STAGE = "unreadable"
 """The stage of a row that is left out since GitHub keeps failing."""
 MAX_DETAILED_PULLS = 6
-"""A longer list of a merge gives the order first, and then each remark once."""
+"""A longer list of a merge gives the order first, and then each sentence once."""
 MERGING_OFF_MESSAGE = "Merging is off. To turn it on, add `merge: true` to ecosystem.yml."
 
 
@@ -123,7 +123,7 @@ class MergeListRow(Record):
     stage: str = ""
     """The stage of the pull request in a merge request. It is empty before a request."""
     note: str = ""
-    """A remark on the item, as the rest of a sentence that begins with its name."""
+    """What there is to say of the item, as the rest of a sentence that begins with its name."""
     pins: str = ""
     """The sentences that say what becomes of each pin that had an unmerged library."""
     despite_checks: bool = False
@@ -162,7 +162,11 @@ class MergeListRow(Record):
     short_note: str = ""
     """What to say in place of ``note`` to somebody who has just read the list, if ``note`` repeats that."""
     method: str = ""
-    """The sentence that says how it is merged, if the policy's method is not allowed for it."""
+    """The sentence that says how it is merged, if the method in ``ecosystem.yml`` is not allowed for it."""
+    note_lines: tuple[str, ...] = ()
+    """The ``note`` in lines: first its facts, and then each piece of advice with its label."""
+    has_repair_advice: bool = False
+    """Whether the ``note`` of a request says who repairs the pull request."""
 
 
 MAX_PAUSE_SECONDS = 1_800

@@ -34,6 +34,12 @@ def is_fixable_stop(stage: MergeStage, note: MergeNote | None) -> bool:
     return has_failed_check or note.cause in (MergeCause.TEST_FAILED, MergeCause.PINS_FAILED)
 
 
+def has_repair_advice(stage: MergeStage, note: MergeNote | None) -> bool:
+    """Return whether the words of a stop say who repairs the pull request, so that no next step must repeat it."""
+    has_other_words = note is not None and bool(note.users or note.has_doubts or note.gap or note.items)
+    return is_fixable_stop(stage, note) and not has_other_words
+
+
 def is_in_repair(pull: IssueId, state: State) -> bool:
     """Return whether an agent repairs ``pull``, or is about to since a person has asked for that on their own."""
     if is_push_allowed(pull, state):

@@ -33,15 +33,17 @@ from bot.features.pulls.merging.request.arguments import (
 from bot.features.pulls.merging.request.check_waivers import waive_checks
 from bot.features.pulls.merging.request.pin_choice import digest_side_effects, may_keep_pins
 from bot.features.pulls.merging.request.prediction_data import MergePrediction
+from bot.features.pulls.merging.request.repair_advice import has_repair_advice
 from bot.features.pulls.merging.testing.tested_texts import announce_test, announce_update, find_merged_gap
 from bot.features.pulls.merging.texts import (
     PLAN_COMMAND,
     TEXTS,
     announce_method,
     announce_unawaited_checks,
-    describe_stage,
-    explain_halt,
-    explain_omission,
+    combine_waits,
+    lay_out_halt,
+    lay_out_omission,
+    lay_out_stage,
 )
 from bot.features.pulls.merging.workers.write import is_merge_under_way
 from bot.findings.kinds import FindingKind
@@ -55,6 +57,8 @@ from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeS
 from bot.state.model import State
 from bot.state.views import get_issue_ref
 from bot.text.markdown.strip import strip_markdown
+from bot.text.message_lines import join_lines, split_advice
+from bot.text.templates import Markdown
 from bot.work.merged_work import is_work_reverted
 
 
@@ -127,9 +131,9 @@ def _describe_left_out(
     )
     left_out = []
     for row in listing.left_out:
-        note = explain_omission(row, audience, language, command)
+        note = lay_out_omission(row, audience, language, command)
         if conflict := conflicts.get(row.pull):
-            note = TEXTS[language].two_waits(first=note, second=explain_halt(conflict, item, audience, language))
+            note = combine_waits(note, lay_out_halt(conflict, item, audience, language), language)
         stage = UNREADABLE_STAGE if row.unreadable else ""
         left_out.append(_make_row(RequestedPull(row.pull, "", ""), audience, stage, note))
     return tuple(left_out)
@@ -147,7 +151,7 @@ def _describe_pull_to_merge(
     audience = reader.audience
     language = reader.language
     halts = {halted.pull: halted for halted in (prediction.halted if prediction else ()) if halted.is_notable}
-    note = explain_halt(halts[requested.pull], item, audience, language) if requested.pull in halts else ""
+    note = lay_out_halt(halts[requested.pull], item, audience, language) if requested.pull in halts else None
     test = ""
     if not requested.despite_checks:
         test = str(announce_test(requested.pull, requested.head, requested.announced_test, audience, language))
@@ -177,10 +181,11 @@ def _describe_request(request: MergeRequest, reader: PinReader, command: str) ->
         if not audience.can_see_item(requested.pull):
             continue
         current = drop_outdated_stop(requested, request, state)
-        note = _explain_stage(current, audience, language, command)
+        facts, advice = split_advice(_explain_stage(current, audience, language, command))
+        note = Markdown(" ").join(filter(None, (facts, name_unshown_side_effects(current, reader)))) + advice
         row = replace(
-            _make_row(requested, audience, requested.stage.value),
-            note=f"{note} {name_unshown_side_effects(current, reader)}".rstrip(),
+            _make_row(requested, audience, requested.stage.value, note),
+            has_repair_advice=not current.is_fixed and has_repair_advice(current.stage, current.note),
             short_note=_shorten_note(current, state, language),
             steps=list_merge_steps(current, request, audience, language),
         )
@@ -208,7 +213,9 @@ def list_gap_keys(requested: RequestedPull, audience: Audience) -> set[str]:
     )
 
 
-def _make_row(requested: RequestedPull, audience: Audience, stage: str = "", note: str = "") -> MergeListRow:
+def _make_row(
+    requested: RequestedPull, audience: Audience, stage: str = "", note: Markdown | None = None
+) -> MergeListRow:
     repository = audience.state.repositories[requested.pull.repo].snapshot.name
     ref = IssueRef(repository, requested.pull.number)
     title = audience.get_title_text(requested.pull) or ""
@@ -221,7 +228,8 @@ def _make_row(requested: RequestedPull, audience: Audience, stage: str = "", not
         head=requested.head,
         base=requested.base,
         stage=stage,
-        note=str(note),
+        note=str(join_lines(note)) if note else "",
+        note_lines=tuple(str(note).split("\n")) if note else (),
         tester=requested.announced_test.profile,
         gap=" ".join(sorted(list_gap_keys(requested, audience))),
         despite_checks=requested.despite_checks,
@@ -229,16 +237,16 @@ def _make_row(requested: RequestedPull, audience: Audience, stage: str = "", not
 
 
 def _make_warning_row(warning: WordedWarning, audience: Audience) -> MergeListRow:
-    row = _make_row(RequestedPull(warning.item, "", ""), audience, note=warning.words)
-    quotes = (remark.quote for remark in warning.details if warning.anchor)
+    row = _make_row(RequestedPull(warning.item, "", ""), audience, note=warning.lines)
+    quotes = (detail.quote for detail in warning.details if warning.anchor)
     return replace(row, kind=warning.kind.value, details=warning.details, quote=next(quotes, ""))
 
 
-def _explain_stage(requested: RequestedPull, audience: Audience, language: Language, command: str) -> str:
+def _explain_stage(requested: RequestedPull, audience: Audience, language: Language, command: str) -> Markdown:
     """Describe the stage of a pull request, or ask the reader to rerun its CI if only a person can do that."""
     state = audience.state
     if requested.stage is MergeStage.WAITING and not is_held_by_library_branch(requested.pull, state):
         rerun = find_rerun_by_hand(requested.pull, state)
         if rerun and rerun.kind is FindingKind.RERUN_DUE:
-            return word_warnings([rerun], audience, language)[0].words
-    return str(describe_stage(requested, audience, language, command))
+            return word_warnings([rerun], audience, language)[0].lines
+    return lay_out_stage(requested, audience, language, command)
