@@ -167,7 +167,7 @@ async def test_merge_waits_while_the_packages_cannot_be_installed(morning, tmp_p
     for exit_code in (1, 0):  # At first, the program is missing.
         await morning.do_jobs()
         await morning.skip_minutes(1)
-        assert "tries again by itself" in (await morning.find_request_row(pull, pull)).note
+        assert "Retrying" in (await morning.find_request_row(pull, pull)).note
         installer.write_text(f"#!/bin/sh\nexit {exit_code}\n")
         installer.chmod(0o755)
 

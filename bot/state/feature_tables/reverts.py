@@ -30,6 +30,12 @@ def find_revert_task(issue: IssueId, state: State) -> RevertTask | None:
     return row.task if row else None
 
 
+def is_restoring_task(task: RevertTask, state: State) -> bool:
+    """Return whether ``task`` brings work back, since it undoes a revert which did not."""
+    undone = filter(None, (find_revert_task(issue, state) for issue in task.issues))
+    return any(not is_restoring_task(earlier, state) for earlier in undone)
+
+
 def is_revert_plan(plan: IssueId, state: State) -> bool:
     """Return whether ``ecos revert`` has opened ``plan``."""
     batches = filter(None, map(BATCH_ISSUES.of(state).get, REVERT_ISSUES.of(state)))

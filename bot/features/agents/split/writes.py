@@ -51,6 +51,7 @@ from bot.record.payload import Done
 from bot.state.feature_tables.claims import EXPIRED_CLAIM_COUNTS
 from bot.state.feature_tables.holds import HOLD_TABLES
 from bot.state.feature_tables.plans import FILED_LINES
+from bot.state.feature_tables.reverts import is_restoring_task
 from bot.state.feature_tables.taken import find_taken_reason
 from bot.state.model import State
 from bot.state.pending import PendingAction
@@ -195,7 +196,7 @@ def _find_written_issue(
         say = TEXTS[language]
         changes = part.revert.changes
         # An agent may get this issue as its task, so it quotes no title, which an outsider may have written.
-        title = str(say.revert_issue_title(changes=changes))
+        title = str(say.revert_issue_title(changes=changes, restores=is_restoring_task(part.revert, audience.state)))
         body = str(say.revert_issue_body(changes=changes, base=part.revert.base)).strip()
         return comment.WrittenIssue(
             key=part.entry, title=title, repository="", skills=(), needs=(), lines=(), body=body

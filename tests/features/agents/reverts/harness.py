@@ -30,7 +30,7 @@ class RevertHarness(MergeHarness):
         """List the repository and the title of each issue that a revert has opened on GitHub."""
         store = self.world.store
         issues = sorted(store.issues.values(), key=lambda issue: issue.id)
-        reverts = (issue for issue in issues if issue.title.startswith("Revert") and not issue.branch)
+        reverts = (issue for issue in issues if issue.title.startswith(("Revert", "Reapply")) and not issue.branch)
         return [(store.repositories[issue.at.repo].name, issue.title) for issue in reverts]
 
     def list_revert_issues(self):

@@ -88,9 +88,13 @@ def test_title_does_not_grow_and_the_printed_command_names_the_newest_revert():
     issue = harness.get_item_id(harness.issues[2])
     item = THIRD
     for title in ['Revert "Work"', 'Reapply "Work"'] * 2:
+        earlier_count = len(harness.list_revert_titles())
         item = harness.revert_and_merge(item)
 
         assert get_issue(harness, item).title == title
+        assert {issue_title.split()[0] for _, issue_title in harness.list_revert_titles()[earlier_count:]} == {
+            title.split()[0]
+        }
         assert is_done(issue, harness.state) == title.startswith("Reapply")
         if title.startswith("Revert"):
             assert f"To restore the work, run `ecos revert 'gerivdb/{item}'`." in read_refusal(harness, THIRD)

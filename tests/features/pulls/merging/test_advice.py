@@ -56,7 +56,7 @@ def test_brief_says_to_ask_for_the_plan_again_once_the_stopped_dependent_is_repa
     desk = MergeHarness()
     desk.end_checks(THIRD, conclusion="failure")
     desk.merge()
-    assert f"To merge it alone, run `ecos merge 'gerivdb/{FIRST}'`" in read_brief(desk, FIRST)
+    assert f"alone: run `ecos merge 'gerivdb/{FIRST}'`" in read_brief(desk, FIRST)
 
     desk.do(acts.Push, THIRD)
     desk.settle()
@@ -109,7 +109,7 @@ def test_terminal_names_a_conflict_and_suggests_no_option_in_vain(monkeypatch, c
     for item in (THIRD, desk.plan):
         assert main(("merge", item), {}) != 0
         output = "".join(capfd.readouterr())
-        assert "has a conflict with its base branch. Resolve it." in output
+        assert "has a conflict with its base branch" in output
         assert "--yes" not in output
         assert "pull request of" not in output
 

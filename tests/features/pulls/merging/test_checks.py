@@ -186,8 +186,8 @@ def test_missing_check_is_named_while_another_runs_and_the_merge_follows_when_it
         desk.act(act)
     desk.merge(FIRST)
     assert "has not come: `tests`. Still running: `ci`." in read_note(desk)
-    advice = f"`ecos merge 'gerivdb/{FIRST}' --without-ci` (`--despite-checks` would skip those too)"
-    assert read_note(desk).endswith(advice)
+    advice = f"`ecos merge 'gerivdb/{FIRST}' --without-ci`"
+    assert "`--despite-checks`" in read_note(desk).partition(advice)[2]
 
     desk.act(set_status("ci", "success"))
     desk.act(end_run("tests"))

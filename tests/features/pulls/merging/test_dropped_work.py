@@ -26,7 +26,7 @@ def test_pull_request_of_an_issue_closed_as_not_planned_is_left_out_before_the_n
     assert len(listed.pulls) == 2
     assert f"`ecos drop 'gerivdb/{desk.issues[2]}'`" in listed.left_out[0].note
     desk.comment_and_settle("anna", desk.plan, "/ecos plan")
-    assert f"`/ecos drop gerivdb/{desk.issues[2]}` takes that work out" in desk.read_thread(desk.plan)
+    assert f"`/ecos drop gerivdb/{desk.issues[2]}`" in desk.read_thread(desk.plan)
 
 
 def test_issue_closed_after_the_request_stops_its_merge_despite_checks_and_before_the_next_poll():

@@ -122,7 +122,7 @@ def test_repair_that_waits_or_runs_stops_a_merge_until_the_named_command_calls_i
     harness.settle()
     assert read_progress(harness, harness.plan).stage == "changes-requested"
 
-    (command,) = re.findall("cancel it with `(.*?)`", "".join(harness.list_reply_texts(harness.plan)))
+    (command,) = re.findall("Cancel the repair: `(.*?)`", "".join(harness.list_reply_texts(harness.plan)))
     harness.comment_and_settle("anna", harness.plan, command)
     request_merge(harness, harness.plan)
     harness.settle()

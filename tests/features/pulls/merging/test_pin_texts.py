@@ -123,7 +123,7 @@ def test_obstacle_offers_the_old_pin_only_if_the_tests_pass_with_it(passes):
     desk.observe(LIB, ItemState.MERGED, NOW)
     store_rehearsal(desk.state, None, obstacle=PinObstacle(HEAD, PinStage.RELEASE, NOW, do_old_pins_pass=passes))
     words = describe_pin_stage(APP, HEAD, desk.audience, Language.ENGLISH)
-    assert ("To merge it with that, run `ecos merge 'acme/app#9'`" in words) == passes
+    assert ("run `ecos merge 'acme/app#9'`" in words) == passes
 
 
 def test_end_of_a_merge_names_kept_pins_and_stale_files():

@@ -346,7 +346,7 @@ def test_list_names_a_known_failure_as_a_stop_and_the_merge_goes_on_if_it_passes
 
     assert row.will_stop
     assert row.is_tested_again
-    assert "runs the failed test again" in reply
+    assert "runs it again" in reply
     assert harness.is_merged
 
 

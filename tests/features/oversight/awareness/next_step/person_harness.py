@@ -64,7 +64,7 @@ class Person:
             assert options[0] in step.reason
         elif "never started" in step.reason:
             world.let_ci_start()
-        elif "cancel it" in step.reason:
+        elif "Cancel the repair" in step.reason:
             self._run(step.reason, "stop")
         elif "contents: write" in step.reason:
             world.set_contents_right("write")
