@@ -29,7 +29,7 @@ def read_list(harness, **options):
 def test_list_of_a_merge_names_the_test_once():
     lines = read_list(open_failing_pull())
 
-    assert (lines.count("test_vat"), "will not be merged" in lines, "Warning" in lines) == (1, True, False)
+    assert (lines.count("test_vat"), "merges only if" in lines, "Warning" in lines) == (1, True, False)
 
 
 @pytest.mark.guard
