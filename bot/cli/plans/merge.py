@@ -276,14 +276,13 @@ def _describe_steps(row: MergeListRow, *, despite_checks: bool) -> Iterator[str]
     facts, *advice = row.note_lines or (row.note,)
     if row.will_stop and not row.is_tested_again:
         yield f"It will not be merged: it {facts}"
-        yield from advice
         yield from _describe_pins(row)  # The request covers them, and the cause of the stop may pass.
+        yield from advice
         return
     if facts:
         yield f"It {facts}"
     if row.is_tested_again:
         yield "It merges only if the failed test passes when ecos runs it again."
-    yield from advice
     if row.unawaited_checks:
         yield row.unawaited_checks
     if despite_checks or row.despite_checks:
@@ -295,6 +294,7 @@ def _describe_steps(row: MergeListRow, *, despite_checks: bool) -> Iterator[str]
         yield row.branch_update
     if row.method:
         yield row.method
+    yield from advice
 
 
 def _describe_pins(row: MergeListRow) -> Iterator[str]:

@@ -411,14 +411,12 @@ def _render_outcomes(ended: Sequence[RequestedPull], audience: Audience) -> str:
         if requested.stage is not MergeStage.MERGED
     ]
     without_merges = say.none_merged() if len(pulls) == len(ended) else say.request_ended()
-    report = (
-        render_titled_list(say.merged(), render_details_once(merged, audience), audience) or f"{without_merges}\n\n"
-    )
+    blocks = [render_titled_list(say.merged(), render_details_once(merged, audience), audience) or without_merges]
     if stopped:
         rows = render_details_once(stopped, audience)
         # The report shows these warnings, so the next comment needs no further confirmation.
         keys = list_stop_warning_keys((requested for requested in pulls if requested.has_stopped), audience)
-        report += render_titled_list(say.not_merged(), rows, audience, in_full=bool(keys))
-        keys |= _list_shown_check_keys(pulls)
-        report += f"{_say_how_to_go_on(pulls, audience)}\n\n{render_warning_mark(keys)}"
-    return report.strip()
+        title = say.not_merged() if merged or len(pulls) < len(ended) else ""
+        blocks.append(render_titled_list(title, rows, audience, in_full=bool(keys)))
+        blocks += (_say_how_to_go_on(pulls, audience), render_warning_mark(keys | _list_shown_check_keys(pulls)))
+    return "\n\n".join(str(block).strip() for block in blocks if block)

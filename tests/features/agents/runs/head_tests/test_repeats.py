@@ -9,6 +9,7 @@ from bot.features.pulls.merging.request.arguments import JudgeChecks, ListMerge
 from bot.features.pulls.merging.request.prediction_data import MergePrediction
 from bot.orchestrator.say.replies import render_reply
 from bot.record.plain import from_plain
+from tests.features.agents.claims.harness import MINUTE
 from tests.features.agents.runs.head_tests.harness import FAILING, PULL, OwnPullHarness, report, take_job
 from tests.findings.surfaces import Surface, read_terminal
 
@@ -67,3 +68,22 @@ def test_order_of_the_whole_plan_leaves_the_test_and_its_repair_to_the_verdict()
 
     assert "fails the tests that its verdict names" in order
     assert "ecos repair" not in order
+
+
+def test_list_of_a_merge_gives_each_command_a_labelled_line():
+    lines = [line.strip() for line in read_list(open_failing_pull()).splitlines() if "`ecos " in line]
+
+    assert [(line[:3], line.count("`ecos ")) for line in lines] == [("Fix", 1), ("Log", 1)]
+
+
+def test_report_of_a_stopped_merge_offers_the_repair_once():
+    harness = open_failing_pull()
+    harness.tell("/ecos merge")
+    harness.tell("/ecos merge")
+
+    report(harness, harness.wait_with_runner(20), FAILING, new_failures=("test_vat",))
+    harness.wait(MINUTE)
+
+    reply = harness.list_reply_texts(PULL)[-1]
+    assert "Nothing was merged" in reply
+    assert reply.count("/ecos repair") == 1
