@@ -60,7 +60,7 @@ def test_brief_says_to_ask_for_the_plan_again_once_the_stopped_dependent_is_repa
 
     desk.do(acts.Push, THIRD)
     desk.settle()
-    for language, words in ((Language.ENGLISH, "ask for the merge again"), (Language.FRENCH, "redemandez la fusion")):
+    for language, words in ((Language.ENGLISH, "can be merged now"), (Language.FRENCH, "peut maintenant")):
         line = read_brief(desk, FIRST, language)
         assert words in line
         assert f"`ecos merge 'gerivdb/{desk.plan}'`" in line

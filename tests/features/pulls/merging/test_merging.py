@@ -73,7 +73,7 @@ def test_changed_pull_request_stops_its_own_merge_and_those_of_its_library_and_d
     desk.settle()
     assert desk.list_merged() == []
     assert desk.list_stages() == ["dependency", stage, "dependency"]
-    assert "Not merged:" in desk.read_last_comment()
+    assert "Nothing was merged" in desk.read_last_comment()
 
 
 def test_dependency_merged_into_a_side_branch_does_not_unblock_dependents():
