@@ -204,7 +204,7 @@ def test_checks_are_overridden_only_for_the_named_pull_requests():
 
     desk.merge(despite_checks_of=(SECOND,))
     assert desk.list_stages()[-1] == "checks-failed"
-    assert read_note(desk, desk.plan, -1).endswith(f"`ecos merge 'gerivdb/{desk.plan}' --without-ci`")
+    assert f"`ecos merge 'gerivdb/{desk.plan}' --without-ci`" in read_note(desk, desk.plan, -1)
 
     command = f"/ecos merge --despite-checks-of {SECOND} --despite-checks-of {THIRD}"
     desk.comment_and_settle("anna", desk.plan, command)

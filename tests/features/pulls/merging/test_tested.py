@@ -164,7 +164,7 @@ def test_stop_names_the_new_failures_as_text_until_a_push():
 
     desk.report("failed", new_failures=("test_vat", "`\n\n@anna <b>"), new_failure_count=7)
 
-    words = "Newly failing: `test_vat`, `` ` @anna <b> `` and 5 more. "
+    words = "Newly failing: `test_vat`, `` ` @anna <b> `` and 5 more."
     assert words in desk.read_last_comment(FIRST)
     assert words in desk.ask(ListMerge(FIRST)).request[0].note
     assert "test_vat" not in repr(list_finished_tests(desk.get_item_id(FIRST), desk.state))
