@@ -19,10 +19,11 @@ from bot.dashboard.page import NotFound, Page, PageData
 from bot.dashboard.review.feedback.lines import index_lines, list_unplaced_feedback, place_feedback
 from bot.dashboard.review.feedback.unsent import BOX_PREFIX
 from bot.dashboard.review.long_texts import split_long_text
-from bot.dashboard.review.reasons import drop_quoted_reason, is_note, locate_places
+from bot.dashboard.review.reasons import drop_quoted_reason, is_note, locate_places, map_finding_anchors
 from bot.dashboard.translation import Translations
 from bot.record.plain import to_plain
 from bot.system.local_time import to_local_time
+from bot.text.advice import get_fact
 from bot.text.equal_diffs import group_equal, group_repeated
 from bot.text.templates import refuse_unknown_case
 from bot.work.count import count_filled_cells
@@ -110,8 +111,10 @@ def get_template_environment(language: Language) -> Environment:
     environment.globals.update(
         index_lines=index_lines, place_feedback=place_feedback, list_unplaced_feedback=list_unplaced_feedback
     )
-    environment.globals.update(locate_places=locate_places, split_long_text=split_long_text)
+    environment.globals.update(locate_places=locate_places, map_finding_anchors=map_finding_anchors)
+    environment.globals.update(split_long_text=split_long_text)
     environment.globals.update(drop_quoted_reason=drop_quoted_reason, BOX_PREFIX=BOX_PREFIX)
+    environment.filters["fact"] = get_fact
     environment.tests["note"] = is_note
     environment.globals.update(count_filled_cells=count_filled_cells)
     environment.globals.update(group_equal=group_equal, group_repeated=group_repeated)

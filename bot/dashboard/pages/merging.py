@@ -13,7 +13,9 @@ from bot.dashboard.page import Forbidden, Page, Request, Viewer
 from bot.dashboard.plan_stage import build_stage_card
 from bot.dashboard.review.feedback.showing import UnsentCount, count_unsent_feedback
 from bot.dashboard.review.proofs import list_readable_pin_repos, select_readable_repos
+from bot.dashboard.review.warning_controls import WarningControl, list_warning_controls
 from bot.dashboard.runs.rows import UsageRow
+from bot.dashboard.submitting import find_item_by_path
 from bot.dashboard.translation import message
 from bot.features.agents.reverts.reverted_work import has_work_to_revert
 from bot.features.oversight.awareness.stage.description import StageDescription
@@ -34,9 +36,13 @@ from bot.features.pulls.merging.request.selection import find_parts
 from bot.features.pulls.merging.tools.description import describe_merge
 from bot.features.pulls.merging.tools.pacing import choose_sender
 from bot.features.pulls.merging.tools.service import ListOutdated, cancel_merge, fetch_judged_listing, request_merge
+from bot.findings.kinds import FindingKind
+from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.merge_sequence import is_pull
 from bot.record.merge_tests import are_all_agents_wrapped
 from bot.record.proof import clean_record
 from bot.state.feature_tables.merge_tests import MERGE_TEST_REGISTRATIONS
+from bot.work.pulls import list_issues_worked_on
 
 POLICY_POLL_ATTEMPTS = 50
 """How often a form checks whether the bot has read the changed ``ecosystem.yml``."""
@@ -59,6 +65,9 @@ class MergePage(TypedDict):
     unsent_remarks: list[UnsentCount]
     left_out: Sequence[MergeListRow]
     warnings: Sequence[MergeListRow]
+    warning_controls: list[WarningControl]
+    plans: list[NamedItem]
+    """The plans that ``item`` is a pull request of."""
     unanswered: list[UnansweredComment]
     is_merged: bool
     is_reverted: bool
@@ -87,6 +96,16 @@ def _may_enable_merging(viewer: Viewer, request: Request) -> bool:
     return viewer.operates and bool(app and app.as_user and request.parts.policy_file)
 
 
+def _list_plans_of_pull(item: IssueId, audience: Audience) -> list[IssueId]:
+    if not is_pull(item, audience):
+        return []
+    parts = (item, *list_issues_worked_on(item, audience.state, with_inferred=False))
+    parents = {
+        parent for part in filter(audience.can_see_item, parts) for parent in audience.work.find_stated_parents(part)
+    }
+    return sorted(filter(audience.can_see_item, parents.difference(parts)))
+
+
 async def _show_merge(viewer: Viewer, request: Request) -> MergePage:
     """Return the data of the merge page. GitHub is asked only for a viewer who may merge."""
     item = _find_item(viewer, request)
@@ -111,6 +130,9 @@ async def _show_merge(viewer: Viewer, request: Request) -> MergePage:
     summary = described.summary
     can_close = summary is not None and summary.can_close
     has_running_step = any(step.state is MergeStepState.RUNNING for row in described.request for step in row.steps)
+    warnings = [
+        (find_item_by_path(viewer, row.item.replace("#", "/")), FindingKind(row.kind)) for row in described.warnings
+    ]
     card = await build_stage_card(viewer, request.parts, item)
     return {
         "stage": card.stage,
@@ -127,6 +149,8 @@ async def _show_merge(viewer: Viewer, request: Request) -> MergePage:
         "warnings": [
             replace(row, details=clean_record(row.details, reveal_hidden_characters)) for row in described.warnings
         ],
+        "warning_controls": await list_warning_controls(warnings, item, viewer),
+        "plans": [*map(viewer.describe_item, _list_plans_of_pull(item, audience))],
         "unanswered": describe_unanswered_comments(listing.comments, audience),
         "is_merged": described.is_merged,
         "is_reverted": described.is_reverted,

@@ -12,6 +12,7 @@ from bot.dashboard.review.branches import add_branches
 from bot.dashboard.review.changes import DiffFetcher
 from bot.dashboard.review.feedback.rows import PageFeedback
 from bot.dashboard.review.feedback.showing import describe_feedback
+from bot.dashboard.review.finding_places import FindingPlace, list_finding_places
 from bot.dashboard.review.outlook import try_fetch_listing
 from bot.dashboard.review.overview import Overview, build_overview
 from bot.dashboard.review.proofs import (
@@ -24,6 +25,7 @@ from bot.dashboard.review.proofs import (
 from bot.dashboard.review.rows import PullRow, UnchangedRow, build_pull_row, find_named_item
 from bot.dashboard.review.sections import list_page_sections
 from bot.dashboard.review.story import StoryTeller
+from bot.dashboard.review.warning_controls import WarningControl, list_warning_controls
 from bot.dashboard.review.workflows import WaitingWorkflows, describe_waiting_workflows
 from bot.dashboard.translation import message
 from bot.features.agents.tools.answering import MAX_ANSWER_LENGTH
@@ -53,6 +55,8 @@ from bot.state.feature_tables.repairs import get_right_to_ask
 class ReviewPage(Review):
     overview: Overview
     sections: list[Section]
+    finding_places: list[FindingPlace]
+    warning_controls: list[WarningControl]
     remarking: PageFeedback
     workflows: WaitingWorkflows
     known_heads: list[str]
@@ -110,10 +114,18 @@ async def _show_review(viewer: Viewer, request: Request) -> ReviewPage:
     review.verdicts = list_verdicts(rows.values())
     is_plan = plan in viewer.audience.work.masters
     overview = await build_overview(plan, review, rows, judged, viewer, keeps_backticks=keeps_backticks)
+    # The other warnings have their controls in their own sections, or below their diffs.
+    warnings = [
+        (find_named_item(warning.item, viewer), warning.kind)
+        for warning in review.warnings
+        if not (warning.is_in_verdict or review.has_own_section(warning))
+    ]
     return ReviewPage(
         **vars(review),
         overview=overview,
         sections=list_page_sections(review, overview, viewer.audience.state.policy.language),
+        finding_places=list_finding_places(rows.values()),
+        warning_controls=await list_warning_controls(warnings, plan, viewer),
         remarking=remarking,
         workflows=await describe_waiting_workflows(plan, viewer),
         known_heads=sorted({*stored_heads, *_list_heads(review)}),

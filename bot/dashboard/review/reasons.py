@@ -1,6 +1,7 @@
 """Tells the templates where the reasons of a verdict belong, and where their places lead. They pass plain data."""
 
 import re
+from collections.abc import Iterable
 
 from bot.dashboard.page import PageData
 from bot.dashboard.review.story import build_place_url
@@ -23,13 +24,31 @@ def drop_quoted_reason(summary: str, verdict: PageData) -> str:
     return rest if reason and reason in quotes else summary
 
 
-def locate_places(row: PageData) -> dict[str, str]:
-    """Return the address on GitHub of each line that a model has named in the reasons of a section's ``row``."""
+def locate_places(reason: PageData, row: PageData, finding_places: Iterable[PageData]) -> dict[str, str]:
+    """Return the address of each place that ``reason`` names in a section's ``row``.
+
+    That is in the page's diff if one of ``finding_places`` has it. Any other line that a model names is on GitHub.
+    """
     subject = row["subjects"][0]
-    repository_url = (subject["pull_request"] or subject["item"])["url"].rsplit("/", 2)[0]
-    return {
+    pull_url = (subject["pull_request"] or subject["item"])["url"]
+    repository_url = pull_url.rsplit("/", 2)[0]
+    in_diff = {
+        place["name"]: place["address"]
+        for place in finding_places
+        if (place["pull_url"], place["commit"]) == (pull_url, reason["commit"])
+    }
+    on_github = {
         detail["names"][-1]: build_place_url(f"{repository_url}/blob/{reason['commit']}", detail["names"][-1])
-        for reason in row["reasons"]
         for detail in reason["details"]
         if reason["commit"] and detail["statement"] and detail["names"] and _PLACE.fullmatch(detail["names"][-1])
+    }
+    return on_github | in_diff
+
+
+def map_finding_anchors(finding_places: Iterable[PageData], diff: PageData, file: PageData) -> dict[int | None, str]:
+    """Return the anchor of each finding in ``file``, by the index of its row."""
+    return {
+        place["row_index"]: place["anchor"]
+        for place in finding_places
+        if (place["diff_address"], place["filename"]) == (diff["address"], file["filename"])
     }

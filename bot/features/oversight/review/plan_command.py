@@ -30,6 +30,7 @@ from bot.features.pulls.merging.findings.listing import (
     list_warnings,
 )
 from bot.features.pulls.merging.findings.repeated_failures import drop_repeated_failures, is_told_by_finding
+from bot.features.pulls.merging.findings.warnings import word_warnings
 from bot.features.pulls.merging.pins.pin_test_install_texts import list_pin_repos
 from bot.features.pulls.merging.predicting.listing import may_merge
 from bot.features.pulls.merging.predicting.prediction import fetch_thorough_prediction, predict_from_state
@@ -99,12 +100,13 @@ class PlanShown(Message):
         if audience.where is None or self.item not in audience.state.items:
             return _render_merge_sequence(self, audience)
         sections: Iterable[str] = ()
-        if _has_verdicts_to_show(self.item, audience):
+        has_review = _has_verdicts_to_show(self.item, audience)
+        if has_review:
             review = describe_review(self.item, audience, audience.language, NO_LIVE_FACTS, self.prediction)
             sections = render_sections(review, audience)
         stage = render_stage(self.item, audience)
         reverts = render_revert_notices(self.item, audience, audience.language)
-        return join_blocks((stage, *reverts, *sections, _render_merge_sequence(self, audience)))
+        return join_blocks((stage, *reverts, *sections, _render_merge_sequence(self, audience, has_review=has_review)))
 
 
 @kind("merge-foreseen")
@@ -202,7 +204,8 @@ def _has_verdicts_to_show(item: IssueId, audience: Audience) -> bool:
     )
 
 
-def _render_merge_sequence(message: PlanShown, audience: Audience) -> str:
+def _render_merge_sequence(message: PlanShown, audience: Audience, *, has_review: bool = False) -> str:
+    """Render the merge order with its warnings. Below a review, these leave out what its verdicts have said."""
     say = TEXTS[audience.language]
     prediction = message.prediction or predict_from_state(message.item, audience)
     explained = explain_sequence(message.item, prediction, audience, audience.language)
@@ -229,6 +232,8 @@ def _render_merge_sequence(message: PlanShown, audience: Audience) -> str:
     left_out_lines = [line for pull, line in other_lines.items() if pull in explained.needing_own_request]
     # The terminal prints the warnings with the rest of the review.
     warnings = _list_warnings(message.item, prediction, audience) if audience.where else []
+    if has_review:
+        warnings = [warning for warning in warnings if not _is_shown_in_review(warning, message.item, audience)]
     condition = describe_merge_condition({step.item for step in sequence.free}, prediction, audience.language)
     may_know_less = audience.state.policy.merge and free_lines and not prediction.asked_github
     parts = (
@@ -269,6 +274,11 @@ def _list_warnings(item: IssueId, prediction: MergePrediction, audience: Audienc
     scope = foresee_scope(item, prediction, audience, outlook.comment_findings if outlook else ())
     warnings = drop_repeated_omissions(list_warnings(scope, audience), prediction.left_out, audience)
     return drop_repeated_failures(warnings, prediction.halted, audience)
+
+
+def _is_shown_in_review(warning: Finding, plan: IssueId, audience: Audience) -> bool:
+    (worded,) = word_warnings([warning], audience, audience.language)
+    return worded.is_reason_in_review_of(plan)
 
 
 def _list_pin_rows(listed: Sequence[IssueId], audience: Audience) -> list[str]:

@@ -125,7 +125,7 @@ def test_remark_without_a_request_is_unanswered_until_it_is_sent_to_its_own_agen
         harness.act(acts.EditComment("anna", comment, address(harness.second, METRES)))
     assert ["zebra" in quote for quote in harness.list_unanswered()] == [True]
     (warning,) = (row for row in harness.ask(ListMerge(harness.plan)).warnings if row.quote)
-    assert f"Send it to an agent with `ecos repair 'gerivdb/{harness.second}'`." in str(warning)
+    assert f"`ecos repair 'gerivdb/{harness.second}'`" in str(warning)
 
     harness.run_terminal_command("repair", f"gerivdb/{harness.first}")
     assert len(harness.list_unanswered()) == 1

@@ -61,7 +61,10 @@ def word_warnings(
     ``readable`` has the repositories whose code a viewer of the dashboard may read. For others, ``audience`` says that.
     """
     may_read = audience.may_read_code if readable is None else readable.__contains__
-    steps = [(warning.item, _word_next_step(warning, audience, language)) for warning in warnings]
+    is_on_page = readable is not None
+    steps = [
+        (warning.item, _word_next_step(warning, audience, language, is_on_page=is_on_page)) for warning in warnings
+    ]
     worded = []
     for position, warning in enumerate(warnings):
         assert warning.item is not None
@@ -109,7 +112,7 @@ def _word_verdict(warning: Finding, language: Language) -> str:
     return "" if weight is Weight.UNFINISHED else str(TEXTS[language].has_verdict(result=weight.verdict.value))
 
 
-def _word_next_step(warning: Finding, audience: Audience, language: Language) -> str:
+def _word_next_step(warning: Finding, audience: Audience, language: Language, *, is_on_page: bool) -> str:
     assert warning.item is not None
     targets = [*filter(audience.can_see_item, warning.act_on[:MAX_SENDING_COMMANDS])]
     repository = audience.state.repositories[warning.item.repo].snapshot.name
@@ -121,12 +124,13 @@ def _word_next_step(warning: Finding, audience: Audience, language: Language) ->
         address=Markdown(f"{audience.pages}/{repository}/{warning.page_path}"),
         is_comment=audience.where is not None,
         has_revert_failed=has_revert_failed(warning.item, audience.state),
-        has_no_agent=not _may_agent_change(warning.item, audience.state),
+        has_no_agent=not may_agent_change(warning.item, audience.state),
+        has_controls=is_on_page,
     )
     return str(step)
 
 
-def _may_agent_change(item: IssueId, state: State) -> bool:
+def may_agent_change(item: IssueId, state: State) -> bool:
     """Return whether words after ``ecos repair`` would reach an agent. Those for a plan go to its planner."""
     snapshot = state.items.get(item)
     pull = snapshot if snapshot and snapshot.is_open_pull else find_closing_pull(item, state)

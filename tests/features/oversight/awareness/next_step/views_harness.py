@@ -140,7 +140,7 @@ class Views:
             assert bool(_OFFER_TO_MERGE.search(heading)) == step.can_merge, heading
         buttons = [words for words, _ in list_buttons(find_html(answer, '<div class="tools">', "</section>"))]
         if step.kind is StepKind.MERGE and step.path == f"/review/{self._path}":
-            assert buttons[:1] == ["Merge"]
+            assert buttons[:1] == ["Merge"] or buttons[:2] == ["Show the finding", "Merge"]
         elif step.button:
             assert buttons[:1] == [step.button]
         else:

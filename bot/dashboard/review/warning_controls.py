@@ -1,0 +1,52 @@
+"""Gives the warnings of a merge the links that replace their commands, for a viewer who may use them."""
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import Literal
+
+from bot.basics.vocabulary import IssueId, Permission
+from bot.dashboard.page import Viewer
+from bot.dashboard.submitting import format_item_path
+from bot.features.oversight.review.data import NamedItem
+from bot.features.pulls.merging.findings.warnings import may_agent_change
+from bot.findings.kinds import FindingKind, Weight
+from bot.state.feature_tables.repairs import get_right_to_ask
+
+type WarningOperation = Literal["answer", "drop", "send-feedback"]
+
+
+@dataclass(frozen=True, kw_only=True)
+class WarningControl:
+    """The link to the page on which a person acts on a warning about ``item``."""
+
+    item: NamedItem
+    operation: WarningOperation
+    path: str
+
+
+async def list_warning_controls(
+    warnings: Iterable[tuple[IssueId, FindingKind]], reviewed: IssueId, viewer: Viewer
+) -> list[WarningControl]:
+    """List a control for each of ``warnings`` that advises an operation. Feedback is given in the review of
+    ``reviewed``.
+    """
+    controls = [await _build_control(item, kind, reviewed, viewer) for item, kind in warnings]
+    return [*dict.fromkeys(filter(None, controls))]
+
+
+async def _build_control(item: IssueId, kind: FindingKind, reviewed: IssueId, viewer: Viewer) -> WarningControl | None:
+    state = viewer.audience.state
+    target = format_item_path(viewer, item)
+    operation: WarningOperation
+    if kind in (FindingKind.QUESTION, FindingKind.NO_CHANGE):
+        operation, path, permission = "answer", f"/issues/{target}#question", Permission.TRIAGE
+    elif kind is FindingKind.LOCAL_CHANGES_LOST:
+        operation, path, permission = "drop", f"/drop/{target}", Permission.WRITE
+    elif (kind is FindingKind.ANSWERED_UNCHANGED or kind.weight is Weight.DOUBT) and may_agent_change(item, state):
+        path = f"/review/{format_item_path(viewer, reviewed)}#remarks"
+        operation, permission = "send-feedback", get_right_to_ask(item, state)
+    else:
+        return None
+    if viewer.user is None or not await viewer.has_permission(permission, item.repo):
+        return None
+    return WarningControl(item=viewer.describe_item(item), operation=operation, path=path)

@@ -1,0 +1,99 @@
+"""The review and merge pages lead from a finding to its line, and have a control in place of each command."""
+
+import re
+from copy import replace
+
+import pytest
+
+from bot.basics.vocabulary import Language, Permission
+from bot.findings.kinds import FindingKind
+from bot.lab.sandbox import acts
+from bot.record.proof import ReviewObjection
+from tests.dashboard.mornings_harness import FEATURE, MANUAL, PageText, play_morning, play_objection
+from tests.dashboard.night_harness import WEAKENED
+from tests.dashboard.visitor import Visitor
+from tests.features.agents.runs.joint_harness import API, WEB
+from tests.findings.cases import start_night
+from tests.findings.surfaces import read_html, read_markdown, tell
+from tests.replica.harness import parse_issue_name
+
+
+def find_link(page, name):
+    return re.search(rf'<a href="([^"]*)"><code><bdi>{re.escape(name)}</bdi>', page)[1]
+
+
+def read_row(page, address):
+    return read_html(re.search(rf'<tr [^>]*id="{address.removeprefix("#")}".*?</tr>', page, re.DOTALL)[0])
+
+
+def test_objection_links_to_its_line_in_the_diff():
+    night = play_objection()
+
+    page = Visitor(night, "anna").html(night.path)
+
+    assert "slug.slice(0, maxLength)" in read_row(page, find_link(page, "src/slug.ts:4"))
+    assert page.count("data-finding") == 1
+
+
+def test_objection_to_a_line_outside_the_diff_links_to_github():
+    night = play_morning([replace(FEATURE, findings=(ReviewObjection("Unused.", "src/slug.ts:90"),))])
+
+    page = Visitor(night, "anna").html(night.path)
+
+    assert find_link(page, "src/slug.ts:90").endswith("/src/slug.ts#L90")
+
+
+@pytest.mark.parametrize(("places", "code"), [((), "import"), (("src/slug.test.ts:4",), "expect(")])
+def test_changed_test_is_marked_and_the_main_button_leads_to_its_line(places, code):
+    check = replace(WEAKENED, changed_files=("src/slug.test.ts",), changed_places=places)
+    night = play_morning([replace(FEATURE, check=check)])
+
+    page = Visitor(night, "anna").html(night.path)
+
+    address = find_link(page, "src/slug.test.ts")
+    assert code in read_row(page, address)
+    assert re.search('class="button primary[^"]*" href="([^"]*)"', page)[1] == address
+    assert "src/slug.test.ts has a finding" in PageText(page).unfolded
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("kind", "ending"),
+    [
+        (FindingKind.QUESTION, "#question"),
+        (FindingKind.ANSWERED_UNCHANGED, "#remarks"),
+        (FindingKind.FEWER_TESTS, "#remarks"),
+    ],
+)
+def test_warning_has_a_control_and_no_command_only_for_a_viewer_with_access(kind, ending):
+    night = start_night(kind, Language.ENGLISH)
+    night.act(acts.SetRole("anna", parse_issue_name(night.plan).repo, "rita", Permission.READ))
+
+    for path in (night.path, night.merge_path):
+        page = Visitor(night, "anna").html(path)
+        assert f'{ending}"' in page
+        assert not re.search("ecos (answer|repair) '", PageText(page).whole)
+        assert Visitor(night, "rita").json(path)["warning_controls"] == []
+    (control,) = Visitor(night, "anna").json(night.merge_path)["warning_controls"]
+    assert control["path"].endswith(ending)
+
+
+def test_blocked_pull_request_has_no_merge_button_and_its_merge_page_leads_back_to_the_plan():
+    night = play_morning([FEATURE, MANUAL])
+    blocked = parse_issue_name(night.pulls[WEB])
+    night.comment("anna", night.pulls[WEB], f"/ecos depends on gerivdb/{night.pulls[API]}")
+    night.settle()
+    anna = Visitor(night, "anna")
+    path = f"/merge/{blocked.repo}/{blocked.number}"
+
+    page = anna.html(path)
+
+    assert path not in anna.html(night.path)
+    assert night.pulls[API] in PageText(page).whole
+    assert f'href="{night.path}"' in page
+
+
+def test_reply_to_plan_gives_a_verdict_in_its_section_and_not_again_as_a_warning():
+    reply = read_markdown(tell(play_objection(), "/ecos plan"))
+
+    assert ("Worth a look" in reply, "Warnings" in reply) == (True, False)
