@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Mapping
 from copy import replace
+from textwrap import indent
 
 from bot.basics.vocabulary import Language
 from bot.cli.client.ledger import LedgerView
@@ -40,6 +41,7 @@ from bot.orchestrator.say import replies
 from bot.orchestrator.why.bot_report import BotReport
 from bot.state.feature_tables.merges import MergeStage, find_request_to_show
 from bot.state.model import State
+from bot.text.advice import indent_commands
 from bot.text.equal_diffs import group_equal
 from bot.work.plan import find_contained_work
 from bot.work.reasons import WorkStatus
@@ -89,7 +91,7 @@ class PlanSummary:
         if self._step.can_merge and not self._prediction.asked_github:
             print_wrapped([f"\n{TEXTS[self._audience.language].plan_unasked()}"])
         if self._review.pull_requests:
-            print_wrapped([f"\n{quote_command('plan', self._name, '--all')} adds the commits, tests and reviews."])
+            print_wrapped([f"\nCommits, tests and reviews: {quote_command('plan', self._name, '--all')}"])
 
     def _show_drafts(self, environment: Mapping[str, str]) -> bool:
         """Print the splits that await an approval, and return whether there is one."""
@@ -183,7 +185,7 @@ def _describe_pull(pull: PullReview, stop: str, *, is_repeated: bool) -> Iterato
     obstacle = stop or pull.left_out or ""
     is_requested = pull.merge and pull.merge.stage == MergeStage.WAITING
     if obstacle and not (is_requested or is_repeated):
-        yield f"  It {obstacle}"
+        yield indent(indent_commands(f"It {obstacle}"), "  ")
     if pull.stopped and pull.waits_for:
         yield f"  It is blocked by {', '.join(f'{wait.item.name} ({wait.state})' for wait in pull.waits_for)}."
     if pull.unknown_dependencies:

@@ -125,7 +125,7 @@ def _describe_equal_pulls(pulls: Sequence[PullReview]) -> Iterator[str]:
     yield f"Pull requests {', '.join(pull.item.name for pull in pulls)}, with the same diff"
     yield from describe_shared_lines({pull.item.name: [*_list_facts(pull)] for pull in pulls})
     option = " --all" if is_stdout_terminal() else ""
-    yield f"  `ecos plan '{first.name}'{option}` shows one of them in full."
+    yield f"  One of them in full: `ecos plan '{first.name}'{option}`"
 
 
 def _list_facts(pull: PullReview) -> Iterator[str]:

@@ -1,6 +1,7 @@
 """Renders the sections of a review for the terminal."""
 
 from collections.abc import Iterable, Iterator, Sequence
+from textwrap import indent
 
 from bot.cli.output.formatting import collapse_whitespace
 from bot.cli.plans.feedback import format_feedback
@@ -9,6 +10,7 @@ from bot.features.oversight.review.data import NamedItem
 from bot.features.oversight.review.section_rows import Row, Subject
 from bot.features.oversight.review.sections import Section
 from bot.findings.wording import WordedFinding
+from bot.text.advice import indent_commands
 from bot.text.equal_diffs import group_equal
 
 
@@ -33,7 +35,7 @@ def _format_row(row: Row, max_names: int | None) -> Iterator[str]:
     if row.words:
         head = f"{head}: {row.words}" if row.has_titles or row.task else f"{head} {row.words}".lstrip()
     if head:
-        yield f"  {head}"
+        yield indent(indent_commands(head), "  ")
     yield from format_reasons(row.reasons, max_names)
     yield from format_feedback(row.details, indent=4 if head else 2, max_names=max_names)
     for quote in row.quotes:
@@ -42,7 +44,7 @@ def _format_row(row: Row, max_names: int | None) -> Iterator[str]:
         yield from (f"    > {line}" for line in quote.text.splitlines())
     yield from (f"    {subject.url}" for subject in row.subjects if subject.url)
     if row.advice:
-        yield f"    {row.advice}"
+        yield indent(indent_commands(row.advice), "    ")
 
 
 def _format_titled(subjects: Sequence[Subject]) -> str:

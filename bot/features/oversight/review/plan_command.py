@@ -305,7 +305,7 @@ def _render_foot(requested: Sequence[RequestedPull], audience: Audience) -> str:
         )
         for item in dict.fromkeys(find_requested_item(requested_pull.pull, audience) for requested_pull in requested)
     )
-    return " ".join(sentences) or (say.plan_foot() if audience.where is None else "")
+    return "\n\n".join(sentences) or (say.plan_foot() if audience.where is None else "")
 
 
 def describe_pull_ending(item: IssueId, audience: Audience) -> str:
