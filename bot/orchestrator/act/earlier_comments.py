@@ -13,13 +13,15 @@ from bot.orchestrator.act.write_table import get_write_kind
 from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.log_upgrade import find_first_decision_time_with_rules, is_log_older_than_rules
+from bot.record import codec
 from bot.record.action import RefreshItemAspect
+from bot.record.payload import Decided
 from bot.state.model import State
 
 
 def find_earlier_comments(state: State, history: HistoryReader) -> dict[RefreshItemAspect, State]:
     """Map the refresh of each comment by an earlier release to ``state``, unless news for it waits in the outbox."""
-    if not is_log_older_than_rules(RULES_VERSION, history):
+    if not is_log_older_than_rules(RULES_VERSION, history) or _is_policy_new(state, history):
         return {}
     upgraded_at = find_first_decision_time_with_rules(RULES_VERSION, history)
     refreshes = {
@@ -33,6 +35,15 @@ def find_earlier_comments(state: State, history: HistoryReader) -> dict[RefreshI
         if isinstance(pending.action, RefreshItemAspect) and pending.settle_at is None
     }
     return dict.fromkeys(refreshes - unfinished, state)
+
+
+def _is_policy_new(state: State, history: HistoryReader) -> bool:
+    """Return whether ``ecosystem.yml`` was edited while ecos was stopped. No comment shows that change yet."""
+    adoptions = history.find_entries_by_key(state.policy_hash)
+    if not adoptions:
+        return False
+    later_entries = history.read(adoptions[-1].entry.index)
+    return not any(committed.entry.kind == codec.get_kind_name(Decided) for committed in later_entries)
 
 
 def accept_earlier_words(task: WriteTask, shown_state: State, audience: Audience) -> WriteTask:

@@ -88,6 +88,15 @@ def test_language_that_is_changed_after_the_upgrade_is_news(monkeypatch):
     assert "0 sur 2" in read_roll_up(harness)
 
 
+def test_language_that_was_changed_while_ecos_was_stopped_is_news(monkeypatch):
+    harness = run_with_other_words(monkeypatch)
+    harness.policy = build_test_policy(language="fr")
+
+    restart(harness)
+
+    assert "0 sur 2" in read_roll_up(harness)
+
+
 def test_earlier_roll_up_that_a_person_edits_is_restored(monkeypatch):
     harness = run_with_other_words(monkeypatch)
     restart(harness)
