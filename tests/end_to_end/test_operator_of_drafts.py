@@ -39,7 +39,7 @@ async def test_cli_can_request_list_approve_and_reject_docs_drafts(tmp_path: Pat
         life.world.act(acts.EditIssue("anna", WAZAA, 29, None, PLAN), wall_clock())
         life.box.touched()
         await wait_until_bot_idle(life, replica)
-        assert "No proposals await approval" in await run_cli_and_settle(life, replica, "drafts")
+        assert "No drafts await approval" in await run_cli_and_settle(life, replica, "drafts")
         drafted = await run_cli_and_settle(life, replica, *DOCS, "--auto-update")
         assert "it will be posted in" in drafted.splitlines()[0]
         assert "A theory of everything" in drafted
@@ -61,7 +61,7 @@ async def test_cli_can_request_list_approve_and_reject_docs_drafts(tmp_path: Pat
         assert "no longer kept up to date" in await run_cli_and_settle(life, replica, *DOCS, "--stop")
         assert "it will be posted in" in await run_cli_and_settle(life, replica, *DOCS)
         assert "was discarded" in await run_cli_and_settle(life, replica, "reject")
-        assert "No proposals await approval" in await run_cli_and_settle(life, replica, "drafts")
+        assert "No drafts await approval" in await run_cli_and_settle(life, replica, "drafts")
         assert find_section(body(life), "link-theory") == section, "what stands stays"
 
         await run_cli_and_settle(life, replica, "docs", "--summary", "--issue", "WAZAA#29")
@@ -113,7 +113,7 @@ async def test_cli_can_propose_approve_and_undo_a_split(tmp_path: Path, observer
         (new,) = {*life.world.store.issues} - before
         assert life.world.store.issues[new].title == "A theory of everything"
         assert "approved draft" in await run_cli_and_settle(life, replica, "why", draft[1])
-        assert "comes from proposal" in await run_cli_and_settle(life, replica, "why", f"WAZAA#{new.number}")
+        assert "comes from draft" in await run_cli_and_settle(life, replica, "why", f"WAZAA#{new.number}")
         await run_cli_and_settle(life, replica, "track", "WAZAA#29")
         assert "Nothing to propose" in await run_cli_and_settle(life, replica, "split", "WAZAA#29")
         code, out, _ = await ecos(life.environment, "split")

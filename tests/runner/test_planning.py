@@ -438,7 +438,7 @@ async def test_approval_in_a_terminal_says_that_the_proposal_is_only_the_outline
 
     _, _, errors = await ecos(planner.lab.environment(), "approve")
 
-    assert "No agent or model wrote this proposal" in errors
+    assert "No agent or model wrote this draft" in errors
     assert "was no JSON" in errors
 
 

@@ -35,21 +35,22 @@ from bot.runner_api.preflight.report import BaseTest, Preflight, PreflightReques
 from bot.runner_api.preflight.reported_causes import ReportedCauses
 from bot.runner_api.preflight.texts import (
     describe_base_test,
-    describe_obstacle,
     describe_settings,
     join_repeated_obstacles,
+    lay_out_obstacle,
 )
 from bot.runner_api.runs import Together
 from bot.state.views import get_issue_ref
 from bot.system.terminal import has_terminal, substitute_program_name
 from bot.work.runnable import list_issues_to_run
 
-_NOT_APPROVED = "Nothing was approved. The proposal stays open for another `ecos approve`."
+_NOT_APPROVED = "Nothing was approved. The draft stays open."
 TOGETHER_OPTION = click.Option(
     ["--together/--no-together"],
     default=None,
-    help="Collect the work of the proposed issues in one pull request for each repository, or not. "
-    "Without this option, a terminal asks if there are several issues. Otherwise `run_together` of the policy decides.",
+    help="Open one pull request per repository, or one per issue. "
+    "Without this option, a terminal asks if there are several issues. "
+    "Otherwise `run_together` in `ecosystem.yml` decides.",
 )
 
 
@@ -87,8 +88,7 @@ def approve_draft(
     split = _find_split(environment, words)
     if split is None and together is not None:
         raise UserMistake(
-            "Nothing was approved: --together and --no-together need one proposal of issues. "
-            "Name it by the id that `ecos drafts` shows."
+            "Nothing was approved: --together and --no-together need one draft of issues.\n  Find its id: ecos drafts"
         )
     if split is None:
         return send_approval(environment, words)
@@ -98,21 +98,21 @@ def approve_draft(
     shows_checks = not (wants_json() or environment.get("ECOS_TOKEN"))
     is_person = shows_checks and has_terminal()
     if shows_checks and split.issues:
-        print_safe_text("\n".join((f"The proposal for {split.plan} has these issues:", *split.issues)), err=True)
+        print_safe_text("\n".join((f"The draft for {split.plan} has these issues:", *split.issues)), err=True)
     for wait in split.waits if shows_checks else ():
         _print_line(f"Warning: {wait}")
     if shows_checks and split.fault and split.fault is not CrewFault.ABSENT:
         why = DRAFT_TEXTS[Language.ENGLISH].why_failed(
             fault=split.fault.value, is_practice=is_in_sandbox(environment), agent=split.planner
         )
-        _print_line(f"Warning: No agent or model wrote this proposal. It is the plan's outline, because {why}.")
+        _print_line(f"Warning: No agent or model wrote this draft. It is the plan's outline, because {why}.")
     if is_person and split.waits and not click.confirm("Approve it as a plan of its own?", default=True, err=True):
         raise UserMistake(_NOT_APPROVED)
     if shows_checks:
         run_preflight(environment, PreflightRequest(split.plan, test_bases=is_person and bool(split.issues)))
     if together is None and is_person and split.preselected is not None:
-        _print_line("Together, the plan gets one pull request in each repository, and no issue waits for a merge.")
-        together = click.confirm("Run its issues together?", split.preselected, err=True)
+        _print_line("With one pull request per repository, no issue waits for a merge. Otherwise each gets its own.")
+        together = click.confirm("Open one pull request per repository?", split.preselected, err=True)
     if together is not None:
         # First, since a runner may take the issues as soon as they are filed.
         call_as_operator(with_long_deadline(environment), TOGETHER, Together(split.plan, together))
@@ -130,7 +130,7 @@ def run_preflight(environment: Mapping[str, str], request: PreflightRequest, ref
         _show_preflight(preflight, reported_causes)
         if request.test_bases:
             ends_early = any(obstacle.problem is Problem.STEP_BETWEEN for obstacle in preflight.findings)
-            if ends_early and not click.confirm("Approve it with that step?", default=True, err=True):
+            if ends_early and not click.confirm("Approve it with that manual task?", default=True, err=True):
                 raise UserMistake(refusal)
             confirm_base_tests(preflight.base_tests, client.wait_for_base_tests(preflight), refusal, reported_causes)
 
@@ -161,7 +161,7 @@ def confirm_base_tests(
     has_problem = any(test.has_problem for test in newest.values())
     # Ctrl-C alone must not approve, since the person may have meant to stop.
     is_skipped = any(test.is_running for test in newest.values())
-    question = "Approve all the same?" if has_problem else "\nApprove without the results?"
+    question = "Approve anyway?" if has_problem else "\nApprove without the results?"
     if (has_problem or is_skipped) and not click.confirm(question, default=not has_problem, err=True):
         raise UserMistake(refusal)
 
@@ -204,7 +204,7 @@ def has_issues_to_join(ticked: Iterable[WrittenIssue], existing_count: int) -> b
 
 
 def _describe_issue(issue: WrittenIssue) -> str:
-    step_mark = f" ({issue.key}, a step for a person)" if issue.is_manual else ""
+    step_mark = f" ({issue.key}, manual task)" if issue.is_manual else ""
     return f"  {issue.repository}: {collapse_whitespace(issue.title)}{step_mark}"
 
 
@@ -215,7 +215,7 @@ def _show_preflight(preflight: Preflight, reported_causes: ReportedCauses) -> No
         if reported_causes.is_repeated_by(obstacle):
             continue
         label = "Note" if obstacle.is_advice else "Warning"
-        _print_line(f"{label}: {describe_obstacle(obstacle)}")
+        _print_line(f"{label}: {lay_out_obstacle(obstacle)}")
     for test in preflight.base_tests:
         _show_base_test(test, reported_causes)
 

@@ -112,7 +112,7 @@ def _confirm_set_ups(checkout: PlanCheckout, *, yes: bool) -> bool:
 def _describe_set_up(set_up: CloneSetUp) -> Iterator[str]:
     launch_spec = set_up.launch_spec
     wrapper = (
-        f"in the wrapper of {launch_spec.profile.name}" if launch_spec.profile.has_wrapper else "without a wrapper"
+        f"with the isolation of {launch_spec.profile.name}" if launch_spec.profile.has_wrapper else "without isolation"
     )
     yield f"  {launch_spec.workspace.name}, {wrapper}:"
     for command in launch_spec.setup_commands:
@@ -120,7 +120,7 @@ def _describe_set_up(set_up: CloneSetUp) -> Iterator[str]:
     if not launch_spec.setup_commands:
         yield "    (no command is needed)"
     for row in set_up.surroundings.stand_ins:
-        yield f"    (../{row.sibling.name} is used in place of the required version of {row.pin.package})"
+        yield f"    (../{row.sibling.name} is used in place of the pin of {row.pin.package})"
 
 
 async def _run_set_ups(checkout: PlanCheckout) -> None:
@@ -152,7 +152,7 @@ def _explain_how_to_run(set_up: CloneSetUp) -> Iterator[str]:
     if profile.environment:
         yield f"The set-up also had these variables of {profile.name}: {', '.join(profile.environment)}."
     if profile.has_wrapper:
-        yield "What you start yourself runs outside the wrapper."
+        yield "What you start yourself runs without isolation."
 
 
 def _show_outcome(checkout: PlanCheckout) -> int:

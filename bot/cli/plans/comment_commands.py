@@ -58,7 +58,7 @@ _ITEM_WITH_PUNCTUATION = re.compile(r"([#/][0-9]+)[.,;:!?]+$")
 _COMMA_AFTER_NUMBER = re.compile(r"(?<=[0-9]),\s*")
 _CONFIRMATIONS = {
     "repair": "The repair is requested. An agent will add a commit or reply, and `ecos brief` says if none can start.",
-    "reject": "The proposal is rejected. Its issue stays open, and `ecos drop ITEM` gives it up with all its work.",
+    "reject": "The draft is rejected. Its issue stays open.\n\nClose it with all its work: `ecos drop ITEM`",
 }
 """The bot has no words for these, since a reaction confirms the command in a thread."""
 _HOW_TO_CLOSE = (
@@ -138,7 +138,7 @@ def _build_from_spec(spec: CommandSpec[Any]) -> click.Command:
         command.callback = pass_environment(partial(workflow_approval.approve_workflows_or_draft, approve_draft))
         command.params += (approval.TOGETHER_OPTION, *workflow_approval.OPTIONS)
     if spec.name == "plan":
-        command.params.append(build_all_option("Also show the commits, tests and reviews, or a proposal's texts."))
+        command.params.append(build_all_option("Also show the commits, tests and reviews, or a draft's texts."))
     if spec.name == "split":
         command.callback = pass_environment(partial(split_command.run_split, run))
         command.params += split_command.OPTIONS
@@ -218,7 +218,7 @@ def _answer_from_ledger(
             next_step = describe_step_of(message.item, ledger, report, prediction)
             if not wants_json():
                 for draft, text in read_open_drafts(message.item, audience):
-                    show_draft(f"{text}\n\n{quote_command('approve', draft)} accepts this proposal.")
+                    show_draft(f"{text}\n\nApprove: {quote_command('approve', draft)}")
         reply: CommandReply = {"ok": not message.failed, "message": replies.render_reply((message,), audience)}
         if isinstance(message, MistakeNoted):
             reply["reason"] = message.kind.value

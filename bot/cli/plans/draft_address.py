@@ -16,7 +16,7 @@ _WAITS_FOR_COMMENT_SECONDS = (0, 0.25, 0.5, 1, 2)
 def describe_draft_address(environment: Mapping[str, str], draft: str) -> str:
     """Return a paragraph with the draft's address on the dashboard of ``ecos up``, or else on GitHub."""
     address = _find_dashboard_url(environment, draft) or _find_comment_url(environment, draft)
-    return f"Read and edit the proposal at {address}" if address else ""
+    return f"Read and edit: {address}" if address else ""
 
 
 def _find_dashboard_url(environment: Mapping[str, str], draft: str) -> str | None:

@@ -14,6 +14,7 @@ from bot.features.agents.split_drafts.texts import TEXTS
 from bot.features.plans.drafts.table import OPEN_DRAFTS, list_open_drafts
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftPurpose
+from bot.text.earlier_wording import update_wording
 from bot.text.templates import Markdown
 
 _LIST_ENTRY = re.compile(r" *- (?:\[(?P<tick>[ xX])\] )?(?P<words>.*)")
@@ -35,20 +36,18 @@ def can_summarize_draft(text: str) -> bool:
 
 def show_draft_summary(text: str, *, plan: str, draft: str, closing: str) -> None:
     """Print the draft ``text``, and then the Markdown ``closing``. The issues' bodies need ``--all``."""
-    proposal = comment.parse_split_draft(text)
-    count = sum(len(split_repository_field(issue.repository)) for issue in proposal.issues)
-    unticked = f", and {len(proposal.unticked)} not ticked" if proposal.unticked else ""
+    parsed = comment.parse_split_draft(text)
+    count = sum(len(split_repository_field(issue.repository)) for issue in parsed.issues)
+    unticked = f", and {len(parsed.unticked)} not ticked" if parsed.unticked else ""
     print_wrapped([f"Proposed for {plan}: {format_count(count, 'issue')}{unticked}"], bold=True)
-    step = "read the proposal" if count else "open the proposal at the address below, tick the issues that you want"
+    step = "read the draft" if count else "open the draft at the address below, tick the issues that you want"
     print_wrapped([f"Next: {step}, then run {quote_command('approve', draft)}", ""])
-    show_issue_table(proposal)
-    print_wrapped(
-        ["", *_describe_issues(proposal, text), *_describe_notes(text), *_describe_recurring_change(text), ""]
-    )
+    show_issue_table(parsed)
+    print_wrapped(["", *_describe_issues(parsed, text), *_describe_notes(text), *_describe_recurring_change(text), ""])
     if not wants_all():
-        print_wrapped([f"{quote_command('plan', plan, '--all')} shows the text of each issue."])
-    if any(str(TEXTS[language].how_to_wish()) in text for language in Language):
-        print_wrapped([f"{quote_command('split', plan, 'WISH')} has the proposal changed."])
+        print_wrapped([f"Show each issue's text: {quote_command('plan', plan, '--all')}"])
+    if any(str(TEXTS[language].how_to_give_feedback()) in update_wording(text) for language in Language):
+        print_wrapped([f"Ask for changes: {quote_command('split', plan, 'FEEDBACK')}"])
     print_wrapped(filter(None, strip_github_markup(closing).split("\n")))
 
 
@@ -86,7 +85,7 @@ def _describe_notes(text: str) -> Iterator[str]:
         if isinstance(line, list):
             yield quote_lines("\n".join(line), "  ")
             continue
-        if line in lines_for_github:
+        if update_wording(line) in lines_for_github:
             continue
         words = strip_github_markup(line)
         if line.startswith("#"):
@@ -109,5 +108,5 @@ def _list_lines_for_github() -> Iterator[str]:
         say = TEXTS[language]
         yield f"## {say.title()}"
         yield f"<sub>{say.graph_caption()}</sub>"
-        yield str(say.how_to_wish())
+        yield str(say.how_to_give_feedback())
         yield str(comment.render_editing_help(say, language))

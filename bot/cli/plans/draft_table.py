@@ -8,6 +8,7 @@ from bot.cli.output.markdown import is_stdout_terminal, show_markdown, show_tabl
 from bot.features.agents.split_drafts import comment
 from bot.features.agents.split_drafts.names import abridge_repositories
 from bot.features.agents.split_drafts.texts import TEXTS
+from bot.text.earlier_wording import update_wording
 from bot.text.escape import format_code_block
 from bot.text.templates import Markdown
 
@@ -45,16 +46,16 @@ def show_issue_table(draft: comment.Read) -> None:
         )
         for issue in list_issues_by_key(draft)
     ]
-    show_table(("key", "repository", "waits for", "title"), rows)
+    show_table(("key", "repository", "blocked by", "title"), rows)
 
 
 def _strip_repetitions(details: str) -> str:
     """Return what follows the checklist, without what the table shows and what only serves edits on GitHub."""
     if graph := _MERMAID_GRAPH.match(details):
         details = details[graph.end() :]
-    for language in Language:
-        help_text = comment.render_editing_help(TEXTS[language], language)
-        details = details.replace(f"{help_text}\n\n", "", 1)
+    help_texts = {comment.render_editing_help(TEXTS[language], language) for language in Language}
+    if help_line := next((line for line in details.split("\n") if update_wording(line) in help_texts), None):
+        details = details.replace(f"{help_line}\n\n", "", 1)
     return _ISSUE_BLOCK.sub(_strip_repeated_fields, details)
 
 

@@ -146,14 +146,14 @@ def request_draft(environment: Mapping[str, str], words: Sequence[str], *, if_em
         show_markdown(reply["message"])
     is_split = words[0] == "split"
     if profile := _find_chosen_agent(environment, draft):
-        print_safe_text(f"{profile} {'plans' if is_split else 'writes the proposal'}. Ctrl-C stops it.", err=True)
+        print_safe_text(f"{profile} {'plans' if is_split else 'writes the draft'}. Ctrl-C stops it.", err=True)
         is_reported = partial(_find_decision, environment, make_report_cause(DraftId(draft)))
         run_planning_agent(environment, profile, draft, is_reported, is_split=is_split)
     else:
-        print_safe_text("Waiting for the proposal. Ctrl-C ends only the waiting.", err=True)
+        print_safe_text("Waiting for the draft. Ctrl-C ends only the waiting.", err=True)
     reply["draft"] = draft
     if (report := _wait_for_draft_report(environment, draft, needs_worker=True)) is None:
-        no_worker_message = "No worker takes the job now. It waits: see `ecos jobs`, and later `ecos drafts`."
+        no_worker_message = "No worker takes the job now, so it waits.\n  Queue: ecos jobs\n  Later: ecos drafts"
         return {**reply, "message": no_worker_message, "waiting": True}
     if if_empty and isinstance(report[0], CrewReported) and report[0].fault is CrewFault.EMPTY:
         return {**reply, "ok": True, "message": if_empty}
@@ -164,10 +164,10 @@ def request_draft(environment: Mapping[str, str], words: Sequence[str], *, if_em
         return {**reply, "ok": False, "message": f"Nothing is proposed: {hint}"}
     with open_ledger_view(environment) as ledger:
         reply["message"] = replies.render_reply(messages, ledger.build_audience())
-    if (proposal := find_section(reply["message"], "draft")) is not None:
-        reply |= {"text": proposal.content, "message": _describe_outcome(BibliographyCheckOutcome.PROPOSED, draft)}
-        if is_split and not has_checkboxes(proposal.content):
-            reply["message"] = f"Posted in the issue. `ecos reject {draft}` discards it."
+    if (section := find_section(reply["message"], "draft")) is not None:
+        reply |= {"text": section.content, "message": _describe_outcome(BibliographyCheckOutcome.PROPOSED, draft)}
+        if is_split and not has_checkboxes(section.content):
+            reply["message"] = f"Posted in the issue.\n\nDiscard: `ecos reject {draft}`"
         if EmptyPlanClosed() in messages:
             reply["message"] += f"\n\n{SPLIT_TEXTS[Language.ENGLISH].empty_plan_closed()}"
         elif is_split:
@@ -203,7 +203,7 @@ def add_model_failure(
         is_agent_fault = report.fault in (CrewFault.AGENT_FAILED, CrewFault.NO_ANSWER_FILE)
         if not (is_split and is_agent_fault) and reason not in reply.get("text", ""):
             writer = "agent" if report.agent and not is_split else "model"
-            paragraphs.append(f"This proposal was made without the {writer}, because {reason}.")
+            paragraphs.append(f"This draft was made without the {writer}, because {reason}.")
     if report.trouble:
         paragraphs.append(f"The error: {quote_as_code(report.trouble, len(report.trouble))}")
     if paragraphs and reply.get("text") and not is_split:
@@ -227,7 +227,7 @@ def _add_install_command(remedy: str, reply: CommandReply) -> CommandReply:
 
 
 def parse_command_words(environment: Mapping[str, str], words: Sequence[str]) -> Command | CommandMistake:
-    """Parse a command as the bot would, with the names of repositories that the ledger has."""
+    """Parse a command as the bot would, with the names of repositories that the database has."""
     with open_ledger_view_or_empty(environment) as ledger:
         return parse_terminal_command(
             words, name_lookup.get_thread_grammar(ledger.state, get_app_or_default(ledger.state), None)
@@ -272,7 +272,7 @@ def _wait_for_draft_report(
             fetch_readiness_checks(environment)
         except Outage as outage:
             raise Outage(
-                f"the bot has stopped before proposal {draft} was written. Start it, and repeat this command ({outage})"
+                f"the bot has stopped before draft {draft} was written. Start it, and repeat this command ({outage})"
             ) from None
         if needs_worker:
             jobs = call_as_operator(operator_environment, LIST_JOBS, Nothing())
@@ -342,7 +342,7 @@ def _check_references(environment: Mapping[str, str], words: list[str], issue: s
     print_safe_text(f"Checking {issue}; each reference may take a few seconds.")
     report, _ = _wait_for_draft_report(environment, draft) or (None, None)
     if not isinstance(report, BibliographyPapersChecked):
-        raise Outage(f"proposal {draft} has no result: `ecos why {draft}` tells more")
+        raise Outage(f"draft {draft} has no result: `ecos why {draft}` tells more")
     with open_ledger_reader(environment) as history:
         text = (report.body and history.get_text(report.body)) or ""
     message = _describe_outcome(report.outcome, draft)

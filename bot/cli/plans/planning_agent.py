@@ -62,8 +62,8 @@ def run_planning_agent(
         asyncio.run(serve_draft())
     except KeyboardInterrupt:
         if is_split:
-            outlook = "The master issue stays open, and may get a proposal from its outline."
+            outlook = "The master issue stays open, and may get a draft from its outline."
             _tell(f"{profile} is stopped. {outlook} Repeat the command to plan again.")
         else:
-            _tell(f"{profile} is stopped. The issue may get a proposal that was made without it.")
+            _tell(f"{profile} is stopped. The issue may get a draft that was made without it.")
         raise

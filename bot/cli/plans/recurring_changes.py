@@ -27,13 +27,15 @@ from bot.state.views import get_issue_ref
 
 
 @click.command("orders")
-@click.option("--end", "ended", metavar="ITEM", help="End the order of the plan ITEM. The bot must be running.")
+@click.option(
+    "--end", "ended", metavar="ITEM", help="End the recurring change of the plan ITEM. The bot must be running."
+)
 @json_option()
 @pass_environment
 def orders_command(environment: Mapping[str, str], ended: str | None) -> int:
-    """List the scripts and copies that `ecos split --every` repeats, each with its last and its next round.
+    """List the recurring changes of `ecos split --every`, each with its last result and its next date.
 
-    The list names the repositories that the last round has left out, such as those whose copy has local changes.
+    The list names the repositories that were left out last time, such as those whose copy has local changes.
     """
     if ended is not None:
         reply = send_to_running_bot(
@@ -54,7 +56,7 @@ def orders_command(environment: Mapping[str, str], ended: str | None) -> int:
 
 
 class RecurringChangeJson(TypedDict):
-    """An order as ``--json`` prints it."""
+    """A recurring change as ``--json`` prints it."""
 
     item: IssueRef | None
     by: str

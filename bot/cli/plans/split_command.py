@@ -29,7 +29,7 @@ OPTIONS = (
         metavar="NAME",
         multiple=True,
         help='The repositories that SENTENCE or ITEM is meant for: a name, all, a pattern such as "shop-*", '
-        'topic:NAME, or users:LIBRARY. Repeat it for several, or write "all except docs". '
+        'topic:NAME, or users:LIBRARY for its dependents. Repeat it for several, or write "all except docs". '
         "file:PATH, language:NAME and text:WORDS keep only those that have it, of the others or else of all. "
         "For FILE, the repository that gets its master issue. A local file needs this option.",
     ),
@@ -55,7 +55,7 @@ OPTIONS = (
     click.Option(
         ["--look"],
         is_flag=True,
-        help="First run the script in scratch checkouts, and show its diffs. "
+        help="Preview: first run the script in scratch checkouts, and show its diffs. "
         "Only the repositories in which it changes something get an issue.",
     ),
     click.Option(
@@ -68,7 +68,7 @@ OPTIONS = (
     click.Option(
         ["--every"],
         type=click.Choice([period.value for period in RepeatPeriod], case_sensitive=False),
-        help="Repeat the script or the copy, once you have approved it. `ecos orders` lists and ends that.",
+        help="Make the script or the copy a recurring change. `ecos orders` lists and ends those.",
     ),
     build_all_option("Also show the text of each proposed issue."),
 )

@@ -1,4 +1,4 @@
-"""``ecos split FILE``: has the bot turn a plan file into a master issue, and waits for the proposed split.
+"""``ecos split FILE``: has the bot turn a plan file into a master issue, and waits for the draft.
 
 It first says what would be written, and asks for confirmation.
 """
@@ -73,14 +73,12 @@ def split_file(environment: Mapping[str, str], words: Sequence[str], options: Sp
         if should_plan_again(environment, preview.issue, options):
             return request_split(environment, preview.issue, words[1:], options, source="the file's text")
         retry_command = shell_join((get_program_name(), "split", preview.issue, *words[1:], *options.last_words))
-        message = (
-            f"The file is unchanged, so nothing was written. `{retry_command}` proposes what its issue still lacks."
-        )
+        message = f"Nothing was written: the file is unchanged.\n\nPropose what its issue lacks: `{retry_command}`"
         return {"ok": True, "message": message, "item": preview.issue}
     for sentence in _describe_preview(file, preview):
         print_safe_text(sentence, err=True)
     if not options.yes:
-        require_confirmation("Go on?", "written")
+        require_confirmation("Continue?", "written")
     item = call_as_operator(environment, WRITE, FileConfirmed(file, preview))
     keep_neighbours(item)
     print_safe_text(f"{item} is the file's master issue.", err=True)
@@ -100,7 +98,7 @@ def should_plan_again(environment: Mapping[str, str], item: str, options: SplitO
     """Tell whether ``item`` has an unedited draft from its outline, although a planner was or is asked for.
 
     So it is if the draft was made with another choice of ``--no-plan``, ``--script`` or ``--every``,
-    or if a new look may have found something else.
+    or if a new preview may have found something else.
     """
     wants_agent = options.agent not in ("", NO_AGENT)
     with open_ledger_view(environment) as ledger:
@@ -129,7 +127,7 @@ def request_split(
     reply = request_draft(environment, words, if_empty=if_empty)
     if not reply["ok"]:
         retry_command = shell_join((get_program_name(), "split", item, *options.last_words))
-        note = f"{item} has {source}, but no new proposal. `{retry_command}` asks for one."
+        note = f"{item} has {source}, but no new draft.\n\nRetry: `{retry_command}`"
         reply["message"] = f"{reply['message']}\n\n{note}"
     return {**reply, "item": item}
 
@@ -145,7 +143,7 @@ def _describe_preview(file: FileNamed, preview: MasterIssuePreview) -> Iterator[
     elif preview.is_outline:
         yield "The file is too long: the issue gets only its outline."
     if preview.is_outline:
-        yield "ecos splits the whole text, and copies each passage into its issue."
+        yield "ecos splits the whole text, and each issue quotes its part."
     kind = "local" if file.local else "private"
     if preview.new_readers == "everybody":
         yield f"{preview.repository} is public: the text of this {kind} file will become public."

@@ -72,7 +72,7 @@ def split_sentence(environment: Mapping[str, str], words: Sequence[str], options
     preview = confirmed.preview
     if _has_nothing_to_propose(preview, options):
         if preview.look and preview.look.faults:
-            raise UserMistake("Nothing was written: the look has failed, and has found nothing to change.")
+            raise UserMistake("Nothing was written: the preview failed, and found nothing to change.")
         return {"ok": True, "message": "Nothing would change, so nothing was written."}
     if not preview.is_plan:
         return _start_without_plan(environment, confirmed)
@@ -81,7 +81,7 @@ def split_sentence(environment: Mapping[str, str], words: Sequence[str], options
         return _report_repetition(environment, preview.issue, preview, options)
     if feedback and not preview.has_planner:
         raise UserMistake(
-            "Nothing was written: the words after the sentence are a wish, which needs a planner. "
+            "Nothing was written: the words after the sentence are feedback, which needs a planner. "
             "If they belong to the sentence, put them inside its quotes"
         )
     item = call_as_operator(environment, WRITE_TYPED, confirmed)
@@ -99,7 +99,7 @@ def _start_without_plan(environment: Mapping[str, str], confirmed: TypedPlanConf
     else:
         opening = f"{item} is filed, and a runner may take it."
     why, review, merge = (shell_join((get_program_name(), command, item)) for command in ("why", "plan", "merge"))
-    steps = f"`{why}` says how far it is. Then `{review}` shows the result, and `{merge}` merges it."
+    steps = f"- Progress: `{why}`\n- Review: `{review}`\n- Merge: `{merge}`"
     return {"ok": True, "message": f"{opening}\n\n{steps}", "item": item}
 
 
@@ -118,9 +118,9 @@ def _has_nothing_to_propose(preview: TypedPlanPreview, options: SplitOptions) ->
 
 
 def _fetch_preview(environment: Mapping[str, str], typed: TypedPlan, options: SplitOptions) -> TypedPlanAnswer:
-    """Ask the bot what it would write, and show what its look has found, unless the draft follows at once."""
+    """Ask the bot what it would write, and show what its preview has found, unless the draft follows at once."""
     if typed.copy or typed.looks_first:
-        print_safe_text("Looking at the repositories. Nothing is written meanwhile.", err=True)
+        print_safe_text("Previewing the change. Nothing is written meanwhile.", err=True)
     answer = call_as_operator(environment, PREVIEW_TYPED, typed)
     if answer.preview and (preview := answer.preview.look):
         if not options.yes or _has_nothing_to_propose(answer.preview, options):
@@ -131,7 +131,7 @@ def _fetch_preview(environment: Mapping[str, str], typed: TypedPlan, options: Sp
 
 
 def _list_preview_lines(preview: PreviewReport) -> Iterator[str]:
-    """Yield what a look has found as plain text, with its diffs indented."""
+    """Yield what a preview has found as plain text, with its diffs indented."""
     for piece in split_lines_and_code_blocks(preview.text):
         if isinstance(piece, list):
             yield from (f"    {line}" for line in piece)
@@ -165,8 +165,8 @@ def _agree_on_repositories(
                 request = PreflightRequest(test_bases=has_terminal() and not yes, repository=preview.repositories[0])
                 run_preflight(environment, request, "Nothing was written.")
             if not (yes or has_terminal()):
-                require_confirmation("Go on?", "written")
-            names = "yes" if yes else _ask("Go on? [y/N, or other repositories]")
+                require_confirmation("Continue?", "written")
+            names = "yes" if yes else _ask("Continue? [y/N, or other repositories]")
             if names.lower() in _YES:
                 return TypedPlanConfirmed(typed, preview)
         typed = replace(typed, repositories=split_repository_names(names))
@@ -191,7 +191,8 @@ def _describe_preview(preview: TypedPlanPreview, *, will_ask: bool) -> Iterator[
         words = ", ".join(preview.unmatched_exceptions)
         yield f"Warning: This exception names no repository, so it leaves none out: {words}"
     if preview.without_users:
-        yield f"ecos knows no repository that uses {', '.join(preview.without_users)}. If one does, add it by name."
+        libraries = ", ".join(preview.without_users)
+        yield f"ecos knows no repository that depends on {libraries}. If one does, add it by name."
     if preview.is_plan:
         yield f'ecos will open the master issue "{preview.title}" in {home}, and propose its issues.'
     else:
@@ -236,16 +237,16 @@ def _report_repetition(
     paragraphs = [f"{item} has this text already, so nothing was written."]
     if draft:
         paragraphs.append(describe_draft_address(environment, draft))
-        paragraphs.append(f"`ecos approve {draft}` accepts it, and `{command}` asks for a new one.")
+        paragraphs.append(f"- Approve: `ecos approve {draft}`\n- Draft it again: `{command}`")
     elif not options.is_plan:
         drop = shell_join((get_program_name(), "drop", item))
         paragraphs.append(f"Its batch has not ended. {_describe_open_issues(preview.still_open)}")
         paragraphs.append(
-            f"The same command begins a new round once they are merged or dropped. `{drop}` gives them all up. "
-            f"Until then, `{command}` proposes an issue only for each repository that has none."
+            "Once they are merged or dropped, the same command starts a new batch.\n\n"
+            f"- Drop them all: `{drop}`\n- Add the repositories that have no issue: `{command}`"
         )
     else:
-        paragraphs.append(f"`{command}` proposes what it still lacks. To start anew, close it.")
+        paragraphs.append(f"To start over, close it.\n\nPropose what it lacks: `{command}`")
     return {"ok": True, "message": "\n\n".join(paragraphs), "item": item}
 
 

@@ -40,7 +40,7 @@ from bot.system.terminal import WINDOWS
 
 NOTHING_WRITTEN = "Nothing was written on GitHub."
 OUTSIDER_PLAN = (
-    "Your agent was not started, because it can run commands, and the plan's author is not known to have rights in "
+    "Your agent was not started, because it can run commands, and the plan's author is not known to have access to "
     "that repository. A language model may read the plan: name one in ECOS_LLM, and add `--agent none`."
 )
 
@@ -169,7 +169,7 @@ def _describe_sources(draft: StandaloneDraft) -> Iterator[str]:
         yield f"Left out {', '.join(map(str, hidden))}, which not all readers of the plan may see."
     if draft.has_estimated_rights:
         yield (
-            "GitHub hides people's rights from this token, so ecos has estimated them, "
+            "GitHub hides people's permissions from this token, so ecos has estimated them, "
             "and may have missed work that is not merged (docs/reference/drafts.md#without-a-bot)."
         )
 

@@ -100,7 +100,7 @@ def status_command(
 
     A pipe and --all also get the bot's figures, which you need only to look for a fault. "undecided" counts the events
     that ecos has yet to handle, and "parked" those at which it failed. "batched" counts the edits on GitHub that it
-    could save. "policy" is a checksum of the settings in force. "entry" is the number of the last entry in its log,
+    could save. "config" is a checksum of the settings in force. "entry" is the number of the last entry in its log,
     and "term" rises when the bot starts or a group changes its leader.
     """
     if dashboard:
@@ -172,7 +172,7 @@ class ProgressCounts(TypedDict):
 
 
 class OpenTask(TypedDict):
-    """A task, a gap or a goal that has no issue."""
+    """A task or a gap that is not filed yet."""
 
     plan: str
     """The plan that has it, which may be an inner one."""

@@ -78,8 +78,8 @@ def describe_unlisted_plans(ledger: LedgerView, items: Iterable[IssueId]) -> Ite
         name = str(get_issue_ref(ledger.state, newest))
         more = f" The same holds for {_format_plural(len(unlisted) - 1, 'other issue')}." if unlisted[1:] else ""
         yield (
-            f"{name} has parts, but is not listed as a plan, since it is not tracked: "
-            f"{quote_command('track', name)} makes it one.{more}"
+            f"{name} has parts, but is not listed as a plan, since it is not tracked.{more}\n"
+            f"  Track it: {quote_command('track', name)}"
         )
 
 
@@ -155,7 +155,7 @@ def _render_overview(
         yield f"  suspended   {login}: its events wait until its owner unsuspends or installs the App", True
     mistakes = [*list_invalid_config_files(ledger.state)]
     policy = totals.policy_hash[:12] or "none: the first owner counts"
-    yield f"  policy      {'has mistakes' if is_summary else policy}", bool(mistakes)
+    yield f"  config      {'has mistakes' if is_summary else policy}", bool(mistakes)
     for source, problem in mistakes:
         yield f"              {source}: {problem}", True
     for warning in list_privacy_warnings(ledger.state, ledger.history.get_text):
@@ -164,7 +164,7 @@ def _render_overview(
     time = format_timestamp(totals.recorded_at)
     position = f"entry {totals.applied}, {time}, term {totals.term}"
     yield f"  as of       {time if is_summary else position}", stopped
-    yield f"  help        `{get_program_name()} status --help` explains these figures, which are for operators", False
+    yield f"  help        `{get_program_name()} status --help` explains these figures", False
 
 
 def _render_wait(wait: PendingWork, report: BotReport | None) -> OverviewLine:
@@ -178,14 +178,14 @@ def _render_wait(wait: PendingWork, report: BotReport | None) -> OverviewLine:
 
 
 def _describe_next_branch(ledger: LedgerView, report: BotReport | None) -> Iterator[str]:
-    """Yield a sentence for each issue that waits for the next round of a plan whose issues run together."""
+    """Yield a sentence for each issue that waits for the merge of a plan with shared pull requests."""
     finder = TurnFinder(ledger.build_audience().work, read_live_facts(report))
     for issue in finder.joint_runs.list_startable_blocked_issues():
         plan = finder.joint_runs.find_plan(issue)
         if plan and finder.find_turn(issue).cause is TurnCause.NEXT_OCCURRENCE:
             yield (
-                f"{get_issue_ref(ledger.state, issue)} begins in the next round, since two pull requests would wait "
-                f"for each other: merge those of {get_issue_ref(ledger.state, plan)}"
+                f"{get_issue_ref(ledger.state, issue)} starts after you merge the pull requests of "
+                f"{get_issue_ref(ledger.state, plan)}, since two would otherwise wait for each other"
             )
 
 

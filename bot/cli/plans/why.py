@@ -97,7 +97,7 @@ def _explain_item(item: IssueId, subject: str, ledger: LedgerView, report: BotRe
     for trace in HISTORY_TRACERS.rows:
         if lines := list(trace.at(item, ledger.history, sentences)):
             print_safe_text("\n".join(lines))
-    print_safe_text("\nWhat concerned it, oldest first (`ecos why CAUSE` shows each in full):\n")
+    print_safe_text("\nHistory, oldest first (details: `ecos why CAUSE`):\n")
     check_only_count = 0
     superseded_heartbeats = _find_superseded_heartbeats((cause, received) for cause, received, _ in causes)
     for cause, received, decided in causes:
@@ -110,8 +110,7 @@ def _explain_item(item: IssueId, subject: str, ledger: LedgerView, report: BotRe
             print_safe_text("\n    ".join((f"- {cause}: {description}", *lines)))
     if check_only_count:
         print_safe_text(
-            f"\nAnd {check_only_count} more that only led to a check of what ecos keeps here: "
-            f"`ecos why {subject} --json` lists them too."
+            f"\nAnd {check_only_count} more that changed nothing here.\n  List all: ecos why '{subject}' --json"
         )
 
 

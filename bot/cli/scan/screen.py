@@ -37,8 +37,8 @@ _GROUP_LABELS: dict[_CountedGroup, str] = {
     "in_progress": "in progress",
     "on_hold": "on hold",
     "ready": "ready",
-    "tasks": "without an issue",
-    "goals": "open goals",
+    "tasks": "not filed yet",
+    "goals": "tasks without a checkbox",
     "dropped": "dropped",
 }
 _FURTHER_GROUP_LABELS: dict[WorkGroup, str] = {
@@ -59,15 +59,24 @@ _TABLE_GROUP_SEQUENCE: tuple[WorkGroup, ...] = (
     "uncounted_pulls",
     "dropped",
 )
-_TASK_STATUS_BY_GROUP = {"tasks": "no issue", "goals": "goal", "done": "done", "uncounted_ticked": "ticked"}
+_TASK_STATUS_BY_GROUP = {
+    "tasks": "not filed yet",
+    "goals": "not filed yet",
+    "done": "done",
+    "uncounted_ticked": "ticked",
+}
 _FINISHED_PLAN_NOTE = "All its work is done, so it can be closed."
 UNKNOWN_RIGHTS_NOTE = (
-    "Rights unknown: GitHub does not tell who is a maintainer here, so links from everybody's texts count in this "
+    "Permissions unknown: GitHub does not tell who is a maintainer here, so links from everybody's texts count in this "
     "scan. A bot or an agent would not act on them."
 )
 NEXT_STEPS_NOTE = (
-    "Saved in {}. Next: `ecos ready`, `ecos brief`, `ecos status 'REPO#N'`, or scan with --web. "
-    "`ecos up` starts the bot, whose dashboard offers your checklists as plans."
+    "Saved in {}.\n"
+    "  Ready to start: `ecos ready`\n"
+    "  Needs you: `ecos brief`\n"
+    "  One plan: `ecos status 'REPO#N'`\n"
+    "  In a browser: scan with --web\n"
+    "  Start the bot, whose dashboard offers your checklists as plans: `ecos up`"
 )
 PLAN_FILE_GAP_NOTES = {
     ListGapReason.REFUSED: (
@@ -121,7 +130,7 @@ def show_plans(plans: list[ScannedPlan], *, unfold: bool, are_detected: bool) ->
 
 
 def _render_table_progress(plan: ScannedPlan) -> Text:
-    """Return a plan's progress bar for the table of all plans, with a remark if it is finished or dormant."""
+    """Return a plan's progress bar for the table of all plans, with a note if it is finished or dormant."""
     if plan["can_be_closed"]:
         return _render_bar(plan) + " can be closed"
     if plan["activity"] == PlanLiveness.DORMANT:
@@ -338,8 +347,8 @@ def _render_progress(plan: ScannedPlan) -> Text:
     without_work = "no work is left" if plan["dropped"] else "no work is linked yet"
     parts = [f"{done} of {total} done" if total else without_work]
     labels = _GROUP_LABELS.copy()
-    labels["tasks"] = f"open {'task' if plan['tasks'] == 1 else 'tasks'} without an issue"
-    labels["goals"] = f"open {'goal' if plan['goals'] == 1 else 'goals'} without an issue"
+    labels["tasks"] = f"{'task' if plan['tasks'] == 1 else 'tasks'} not filed yet"
+    labels["goals"] = f"{'task' if plan['goals'] == 1 else 'tasks'} without a checkbox"
     parts += [f"{plan[key]} {label}" for key, label in labels.items() if plan[key]]
     if 0 < done < total and plan["also_open"]:
         parts.append(f"{plan['also_open']} of these in the bar but not in the total")

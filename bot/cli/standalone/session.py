@@ -158,7 +158,9 @@ class DraftSession:
         await scanner.submit_inbound(TerminalCommandSubmitted(OPERATOR_LOGIN, words))
         name = next(iter(OPEN_DRAFTS.of(context.state)), None)
         if name is None:
-            raise UserMistake(f"ecos takes no command for {ref}: check that the policy has its owner, and selects it")
+            raise UserMistake(
+                f"ecos takes no command for {ref}: check that ecosystem.yml has its owner, and selects it"
+            )
         writer = WRITERS[command.purpose](context, scanner.dependencies)
         drafts_changed = context.watch_state(OPEN_DRAFTS.of)
         context.scheduler.start(writer.run(), persistent=writer.persistent)

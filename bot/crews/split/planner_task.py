@@ -81,16 +81,16 @@ def describe_plan(brief: Brief, text: str) -> dict[str, object]:
 
 def render_plan_feedback_instructions(role: SplitRole, feedback: SplitInstructions) -> str:
     if not feedback.issues_at_work:
-        return str(PROMPTS[role]["wish"])
-    return str(PROMPTS[role]["wish_at_work"]).format(reply=MAX_REPLY_LENGTH)
+        return str(PROMPTS[role]["feedback"])
+    return str(PROMPTS[role]["feedback_at_work"]).format(reply=MAX_REPLY_LENGTH)
 
 
 def describe_plan_feedback(feedback: SplitInstructions) -> dict[str, object]:
-    data: dict[str, object] = {"wish": feedback.words, "unticked": feedback.unticked}
+    data: dict[str, object] = {"feedback": feedback.words, "unticked": feedback.unticked}
     if feedback.issues_at_work:
         rows = map(asdict, feedback.issues_at_work)
         data["issues_at_work"] = [{name: value for name, value in row.items() if name != "id"} for row in rows]
-        data["earlier_wishes"] = feedback.earlier_wishes
+        data["earlier_feedback"] = feedback.earlier_wishes
     return data
 
 
@@ -98,7 +98,7 @@ def render_answer_form(kind: type, brief: Brief) -> str:
     """Return how an answer of the type ``kind`` must look."""
     form: str = PROMPTS["answers"]["for_request" if kind is SplitDraft and is_short_request(brief) else kind.__name__]
     if brief.issues_at_work and kind in (SplitDraft, Revision):
-        return form.removesuffix("}") + str(PROMPTS["answers"]["ending_for_wish"])
+        return form.removesuffix("}") + str(PROMPTS["answers"]["ending_for_feedback"])
     return form
 
 

@@ -145,7 +145,7 @@ class _SplitRun:
         """Have the planner make its first draft, or revise the last one after a review, and record the step."""
         if self.done:
             review = parse_dataclass(Review, self.done[-1].answer)
-            task_data = {"proposal": get_answer_fields(self._find_last_draft()), "review": review}
+            task_data = {"draft": get_answer_fields(self._find_last_draft()), "review": review}
             split_draft = await self._propose_without_tools(PROMPTS["revision"], task_data)
         else:
             split_draft = await self._propose_with_tools()
@@ -166,7 +166,7 @@ class _SplitRun:
 
     async def run_critic(self) -> None:
         """Have the critic review the last draft, and record the step."""
-        task_data = {"proposal": get_answer_fields(self._find_last_draft())}
+        task_data = {"draft": get_answer_fields(self._find_last_draft())}
         review = await self._ask_for_valid_answer(SplitRole.CRITIC, partial(parse_model_answer, Review), "", task_data)
         self._record_step(SplitRole.CRITIC, review)
 
@@ -316,7 +316,7 @@ class _SplitRun:
             return []
         data = describe_plan_feedback(feedback)
         if feedback.earlier and not self.done:
-            data["proposal"] = get_answer_fields(self._find_last_draft())
+            data["draft"] = get_answer_fields(self._find_last_draft())
         return [render_plan_feedback_instructions(role, feedback), wrap_in_data_block(dump_prompt_json(data))]
 
     def _record_step(self, role: SplitRole, answer: object) -> None:

@@ -107,7 +107,7 @@ class StreamingClient(httpx.Client):
         if plain_lines and not answer.size:
             return b"\n".join(plain_lines)  # the server ignores `stream`
         if not (answer.is_closed or answer.finish_reason):
-            raise httpx.RemoteProtocolError("the answer broke off")
+            raise httpx.RemoteProtocolError("the answer ended early")
         return json.dumps(answer.build_completion(self._call["answer_tokens"])).encode()
 
 

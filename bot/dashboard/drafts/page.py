@@ -36,6 +36,7 @@ from bot.features.plans.drafts.texts import can_be_approved, describe_activity
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftAuthorKind, DraftPurpose
 from bot.state.model import State
+from bot.text.earlier_wording import update_wording
 
 
 @dataclass(frozen=True, slots=True)
@@ -199,9 +200,9 @@ def _extract_introduction(text: str) -> str:
 def _add_saved_split(page: DraftPage, text: str, github_url: str) -> DraftPage:
     """Add to ``page`` the introduction of a split, what an approval would file, and what gets no issue."""
     draft = comment.parse_split_draft(text)
-    introduction = re.sub(r"\A#.*", "", remove_waits(_extract_introduction(text))).strip()
-    for language in Language:  # The page has a field for wishes.
-        introduction = introduction.replace(TEXTS[language].how_to_wish(), "")
+    introduction = re.sub(r"\A#.*", "", update_wording(remove_waits(_extract_introduction(text)))).strip()
+    for language in Language:  # The page has a field for feedback.
+        introduction = introduction.replace(TEXTS[language].how_to_give_feedback(), "")
     signature, _, notes = introduction.partition("\n\n") if page.is_by_model else ("", "", introduction)
     needs = inherit_needs({issue.key: issue.needs for issue in draft.issues}, draft.unticked_needs)
     return replace(

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 SECONDS_PER_FILE = 1
 """How long the agent takes for a file, so that a person can see it at work."""
-_FEEDBACK_DATA_START = '{\n "wish"'
+_FEEDBACK_DATA_START = '{\n "feedback"'
 
 
 def answer_prompt(example: Example, prompt: str) -> None:

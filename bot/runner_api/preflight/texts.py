@@ -28,6 +28,7 @@ TEXTS = MessageTemplates(__file__)
 SHOWN_FOLDERS = 5
 SHOWN_FILES = 20
 MAX_SINGLE_WARNINGS = 3
+_LINE_BREAK = "\n  "
 
 
 def _render(macro: str, language: Language, **values: str | bool) -> str:
@@ -48,7 +49,17 @@ class CommandsRefused(UserMistake):
 
 
 def describe_obstacle(obstacle: PreflightObstacle, language: Language = Language.ENGLISH) -> str:
-    """Say what was found, and what to do about it."""
+    """Say in one paragraph what was found, and what to do about it."""
+    return _join_lines(lay_out_obstacle(obstacle, language))
+
+
+def _join_lines(text: str) -> str:
+    """Return a text whose commands have labelled lines as one paragraph, for a page or a table."""
+    return text.replace(f"`{_LINE_BREAK}", "`. ").replace(_LINE_BREAK, " ")
+
+
+def lay_out_obstacle(obstacle: PreflightObstacle, language: Language = Language.ENGLISH) -> str:
+    """Say what was found, and then give each command on a line of its own."""
     detail = " ".join(obstacle.detail.split()).removesuffix(".")
     if obstacle.has_only_documents:
         return _render("only_documents", language, subject=obstacle.subject)
@@ -94,7 +105,7 @@ def describe_proposed_commands(
             return "\n".join((_render("offered_list", language, repository=name), first, *others))
         return _render("offered_tests", language, repository=name, command=first)
     if name in proposed.unfitting and obstacle.command_source is CommandSource.PROPOSAL:
-        return _render("no_fitting_tests", language, subject=name, file="")
+        return _join_lines(_render("no_fitting_tests", language, subject=name, file=""))
     return None
 
 
@@ -113,7 +124,7 @@ def classify_base_test(test: BaseTest) -> str:
 
 def describe_base_test(test: BaseTest, language: Language = Language.ENGLISH) -> str:
     """Say how the test of a base branch has ended, or that it has not, and which local files it may lack."""
-    return _add_local_files_advice(describe_base_outcome(test, language), test, language)
+    return _add_local_files_advice(_join_lines(describe_base_outcome(test, language)), test, language)
 
 
 def _add_local_files_advice(sentence: str, test: BaseTest, language: Language) -> str:
@@ -168,7 +179,8 @@ def describe_base_outcome(test: BaseTest, language: Language = Language.ENGLISH)
         return sentence
     folders = [f"`{folder}/`" for folder in test.uncovered_folders[:SHOWN_FOLDERS]]
     folders += ["…"] if len(test.uncovered_folders) > SHOWN_FOLDERS else []
-    return f"{sentence} {_render('uncovered', language, folders=', '.join(folders))}"
+    result, line_break, commands = sentence.partition(_LINE_BREAK)
+    return f"{result} {_render('uncovered', language, folders=', '.join(folders))}{line_break}{commands}"
 
 
 def describe_repeated_cause(test: BaseTest) -> str:

@@ -12,7 +12,7 @@ from bot.features.plans.drafts.commands import Approve
 from bot.runner_api.preflight.report import Preflight, PreflightObstacle, Problem
 
 STEP_BETWEEN = PreflightObstacle(Problem.STEP_BETWEEN, "N2", "N3")
-QUESTION = "Approve it with that step?"
+QUESTION = "Approve it with that manual task?"
 
 
 class ScriptedApproval:
@@ -69,7 +69,7 @@ def test_script_is_warned_of_a_step_between_two_issues_and_not_asked(approving, 
     approving.run(STEP_BETWEEN, has_terminal=False)
 
     assert (approving.questions, approving.send.called) == ([], True)
-    assert "Warning: The night will end at" in capsys.readouterr().err
+    assert "Warning: Agents will stop at" in capsys.readouterr().err
 
 
 def test_other_finding_needs_no_question(approving):
@@ -81,4 +81,4 @@ def test_other_finding_needs_no_question(approving):
 def test_list_of_proposed_issues_marks_only_the_step_for_a_person(approving, capsys):
     approving.run()
 
-    assert "  acme/api: Add totals\n  acme/api: Get the key (N2, a step for a person)\n" in capsys.readouterr().err
+    assert "  acme/api: Add totals\n  acme/api: Get the key (N2, manual task)\n" in capsys.readouterr().err

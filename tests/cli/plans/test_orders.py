@@ -12,7 +12,7 @@ pytestmark = pytest.mark.slow
 
 
 def test_orders_lists_what_is_repeated_where_and_when(ecos, monkeypatch):
-    assert ecos("orders").out.startswith("Nothing is repeated.")
+    assert ecos("orders").out.startswith("No recurring changes.")
     harness = OrderHarness(edited={"shop-2"})
     harness.pass_weeks()
     ledger = nullcontext(LedgerView(harness.history, harness.state))

@@ -30,6 +30,7 @@ from tests.features.agents.runs.run_harness import PROFILE
 from tests.features.pulls.merging.desk import FIRST, PULLS, MergeHarness
 from tests.features.pulls.merging.many_harness import build_wide_store
 from tests.replica.harness import parse_issue_name
+from tests.text.words_of_0_6 import EDITING_HELP, FEEDBACK_HELP
 
 PROPOSAL = """## Proposed issues
 
@@ -252,11 +253,23 @@ def test_wrapped_line_keeps_quotes_marked_and_commands_whole(line, parts):
     assert [*wrap_line(line, 16)] == parts
 
 
+def test_help_for_github_in_the_words_of_0_6_is_left_out(capsys):
+    text = f"{PROPOSAL}\n\n{EDITING_HELP}\n\n{FEEDBACK_HELP}"
+
+    show_draft_summary(text, plan="api#1", draft="1f0c7a2e", closing="")
+    summary = capsys.readouterr().out
+    show_draft(text)
+
+    assert "this proposal" not in summary
+    assert "FEEDBACK" in summary
+    assert "keys of this" not in capsys.readouterr().out
+
+
 @pytest.mark.usefixtures("terminal")
 def test_proposal_without_a_ticked_issue_says_where_to_tick(capsys):
     show_draft_summary(PROPOSAL.replace("[x]", "[ ]"), plan="api#1", draft="1f0c7a2e", closing="")
 
-    assert "Next: open the proposal at the address below, tick the" in capsys.readouterr().out
+    assert "Next: open the draft at the address below, tick the" in capsys.readouterr().out
 
 
 @pytest.mark.parametrize(

@@ -83,10 +83,10 @@ def test_why_command_lists_all_drafts_of_an_issue(drafted: PlayedStory, why: Tol
         f"approved draft {second}",
         f"draft {third} stands by the word of anna",
         f"draft {third}: the section stands in the body",
-        "What concerned it",
+        "History",
     )
-    assert "noted the facts" not in told.partition("What concerned it")[0], "steps are for `ecos why DRAFT`"
-    assert first not in why("docs#3").partition("What concerned it")[0], "it was only asked for there"
+    assert "noted the facts" not in told.partition("History")[0], "steps are for `ecos why DRAFT`"
+    assert first not in why("docs#3").partition("History")[0], "it was only asked for there"
 
 
 @pytest.mark.long

@@ -19,9 +19,9 @@ def test_why_command_summarizes_events_without_findings_as_a_count(
         told, whole = capfd.readouterr().out, told
 
     causes = json.loads(told)["causes"]
-    _, _, touched = whole.partition("What concerned it")
+    _, _, touched = whole.partition("History")
     named = re.findall(r"^- (\S+): .*\n    \S", touched, re.MULTILINE)
-    rest = re.search(r"\nAnd (\d+) more that .* `ecos why docs#3 --json` lists them too.\n$", touched)
+    rest = re.search(r"\nAnd (\d+) more that .*\n.*ecos why 'docs#3' --json\n$", touched)
     assert rest is not None
     assert set(named) < set(causes)
     assert len(named) + int(rest[1]) == len(causes)

@@ -84,7 +84,7 @@ def test_scan_reports_auth_error_rate_limit_or_outage_with_cause_and_fix(
     assert (told.code, told.err.count("\n")) == (1, 1), told
     assert cause in told.err
     assert remedy in told.err
-    assert "Rights unknown" not in told.out
+    assert "Permissions unknown" not in told.out
 
 
 @pytest.mark.parametrize("answer", [SSO, RATE_LIMIT_EXCEEDED, SECONDARY])

@@ -53,9 +53,9 @@ def test_scan_prints_plans_ready_and_blocked_issues_and_next_steps(run: InProces
     assert "  api#1  Release\n    ░░░░░░░░░░ 0 of 6 done · 2 blocked" in told.out
     assert "https://github.com/octo/lib/issues/1" in told.out.partition("Ready to start")[2]
     assert "  api#3  Endpoint\n    waits for lib#1  " in told.out.partition("Blocked")[2]
-    assert "Rights unknown" not in told.out
-    assert "Next: `ecos ready`" in told.out
-    assert "`ecos up` starts the bot" in told.out
+    assert "Permissions unknown" not in told.out
+    assert "`ecos ready`" in told.out
+    assert "`ecos up`" in told.out
 
 
 def test_scan_without_plans_hints_that_ecos_up_offers_checklists_as_plans(capfd):

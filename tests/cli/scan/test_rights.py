@@ -22,7 +22,7 @@ def test_scan_with_unknown_permissions_accepts_all_links_and_warns_once(run: InP
 
     told = run("scan", "octo")
 
-    assert (told.out + told.err).count("Rights unknown") == 1
+    assert (told.out + told.err).count("Permissions unknown") == 1
     assert sum("/collaborators" in path for path in hub.take_request_paths()) <= 2 * 3
     found = run.scan("octo")
     assert found["rights_unknown"]

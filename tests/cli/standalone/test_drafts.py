@@ -75,7 +75,7 @@ def test_named_repository_is_searched_and_no_other(run):
 def test_insider_is_a_candidate_and_an_outsider_is_not(run, variables):
     reply = draft(run, **variables)
     assert ("api#21" in reply["text"], "api#22" in reply["text"]) == (True, False)
-    assert ("hides people's rights" in reply["message"]) == bool(variables)
+    assert ("hides people's permissions" in reply["message"]) == bool(variables)
 
 
 @pytest.mark.guard
@@ -221,7 +221,7 @@ def test_failed_model_is_a_warning_on_standard_error_and_exits_with_0(run, home,
     monkeypatch.setattr(CrewPool, "run", refuse_key)
     output = run("docs", "--link-theory", "--issue", PLAN, ECOS_LLM="ollama/small")
     assert output.code == 0
-    assert "Warning: This proposal was made without the model, because the model's server refused" in output.err
+    assert "Warning: This draft was made without the model, because the model's server refused" in output.err
     assert "401 wrong key" in output.err
     assert [words for words in ("refused access", "A language model would") if words in output.out] == []
     reply = draft(run, ECOS_LLM="ollama/small")

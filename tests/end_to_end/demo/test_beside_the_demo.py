@@ -55,7 +55,7 @@ PLAN = {
         r"^tolerance .*Ongaro",
     ),
     "ecos docs --link-theory --issue WAZAA#29 --auto-update": (
-        r"\AWriting proposal `(\w{8})`.*kept up to date[\s\S]*`ecos approve \1`",
+        r"\AWriting draft `(\w{8})`.*kept up to date[\s\S]*`ecos approve \1`",
         r"^Plan and work disagree\n\n- “.*” is not ticked, but \w+#\d+ is closed",
         r"^24 lines of the plan name their issue and agree with it: 17 done, 7 still open\.$",
     ),

@@ -119,7 +119,7 @@ async def test_terminal_tests_the_base_itself_if_the_bot_is_a_server(laptop):
     server = await spawn_ecos(laptop.environment | {"ECOS_PORT": "0"}, "serve", "--poll")
     try:
         await server.stdout.readuntil(b"It writes")
-        shown = "…\nWarning: noor/app fails on main…\nApprove all the same? [y/N]: y\n…Approved…"
+        shown = "…\nWarning: noor/app fails on main…\nApprove anyway? [y/N]: y\n…Approved…"
         await run_to_its_end(laptop, "ecos approve", shown)
         assert read_choice(laptop) is True
     finally:
@@ -134,7 +134,7 @@ async def test_waiting_runner_starts_no_issue_of_an_approved_split_alone(laptop)
     async with propose_split(laptop, "--agent", AGENT) as (up, _):
         await up.says("Nothing can start")
         shown = (
-            "The proposal for noor/core#1 has these issues:\n…Draw a chart\n"
+            "The draft for noor/core#1 has these issues:\n…Draw a chart\n"
             f"Agent {AGENT}…\nnoor/app passes on main.\n…Approved…"
         )
         await run_to_its_end(laptop, "ecos approve", shown)

@@ -44,7 +44,7 @@ async def test_newcomer_gets_tested_work_in_two_private_repositories(laptop):
         assert "noor/app is tested with" in await submit("/actions/accept-tests", **form)
         await up.says("the accepted test commands")
         asking = (await browser.get(proposal)).text
-        assert "run failed CI again" not in asking, "the page asks, and does not warn too"
+        assert "rerun failed CI" not in asking, "the page asks, and does not warn too"
         assert "/actions/adopt-and-save" in asking
         assert "/actions/adopt" in home
         allowed = await submit("/actions/adopt-and-save", **form)

@@ -107,7 +107,7 @@ async def test_sound_plan_has_no_warning_in_the_terminal_on_a_page_or_in_its_thr
         shown["threads"] = read_threads(laptop)
 
     assert "No obstacle was found" in shown["proposal's thread"]
-    assert "Note: Run `ecos adopt` if" in shown["approve --together"]
+    assert "Note: ecos does not keep GitHub up to date" in shown["approve --together"]
     assert "1 note about the set-up</summary>" in shown["/"]
     assert "2 of 2 ready for review" in shown["/"]
     assert "adds a commit that requires" in shown["merge"]

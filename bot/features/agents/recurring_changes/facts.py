@@ -93,7 +93,7 @@ class OccurrenceTried(FeatureInbound):
     new_round: NewOccurrence | None = None
 
     def describe(self, log: LogFormatter) -> str:
-        return f"a round of the order of {log.format_item(self.item)} was due"
+        return f"the recurring change of {log.format_item(self.item)} was due"
 
 
 @kind("round-noted")
@@ -125,7 +125,7 @@ class OccurrenceNoted(Fact):
         RECURRING_CHANGES.put(branch, self.plan, recurring_change, index)
 
     def describe(self, log: LogFormatter) -> str:
-        return f"the round of the order of {log.format_item(self.plan)}: {self.report.outcome}"
+        return f"the occurrence of the recurring change of {log.format_item(self.plan)}: {self.report.outcome}"
 
 
 @kind("round-opened")
@@ -136,7 +136,7 @@ class OccurrenceOpened(FeatureInbound):
     plan: IssueId
 
     def describe(self, log: LogFormatter) -> str:
-        return f"ecos opened {log.format_item(self.item)} for a round"
+        return f"ecos opened {log.format_item(self.item)} for a recurring change"
 
 
 @kind("round-approved")
@@ -159,7 +159,9 @@ class OccurrenceApproved(Fact):
             RECURRING_CHANGES.put(branch, self.plan, recurring_change, index)
 
     def describe(self, log: LogFormatter) -> str:
-        return f"{log.format_item(self.master)} is a round of the order of {log.format_item(self.plan)}"
+        return (
+            f"{log.format_item(self.master)} is an occurrence of the recurring change of {log.format_item(self.plan)}"
+        )
 
 
 def _add_first_occurrence(

@@ -38,7 +38,7 @@ class OpenOccurrence(Action):
             perform=file_issue,
             settle=close_duplicate_issues,
             describe=lambda action, log: (
-                f"open the master issue of a round in {log.format_repository(action.item.repo)}"
+                f"open the master issue of a recurring change in {log.format_repository(action.item.repo)}"
             ),
             render=_attach_title_and_body,
         )

@@ -76,7 +76,7 @@ class OccurrenceStarter(FeatureWorker):
         try:
             tried = await attempt.run()
         except Exception as error:  # noqa: BLE001 whatever it is, the other recurring changes go on
-            park_failed_work(context, error, "trying a round", plan)
+            park_failed_work(context, error, "starting a recurring change", plan)
             tried = OccurrenceTried(
                 plan, recurring_change.due, OccurrenceReport(OccurrenceOutcome.PREVIEW_FAILED, context.now)
             )

@@ -39,7 +39,7 @@ class RenamePlan(Action):
             priority=WritePriority.ONCE,
             late_write_harm=LateWriteHarm.NONE,
             perform=_rename_plan,
-            describe=lambda action, log: f"give {log.format_item(action.item)} the title of its proposal",
+            describe=lambda action, log: f"give {log.format_item(action.item)} the title of its draft",
             render=_attach_titles,
             skip_if_unneeded=lambda task, state: skip_if_no_call(task),
         )

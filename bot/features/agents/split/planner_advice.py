@@ -14,12 +14,12 @@ PLANNER_ADVICE = {
     f"and a body {MAX_PROPOSED_BODY_LENGTH}; "
     f"an issue has at most {verify.MAX_SKILLS_PER_ISSUE} skills and {verify.MAX_NEEDS_PER_ISSUE} needs.",
     DraftFlaw.TOO_MANY: f"Propose at most {MAX_PROPOSED_ISSUES} issues. Group the work into larger ones.",
-    DraftFlaw.PASSAGES: "Each of its passages must be a range of the plan's line numbers, from first to last.",
+    DraftFlaw.PASSAGES: "Each of its `passages` must be a range of the plan's line numbers, from first to last.",
     DraftFlaw.REPOSITORY: "No issue can be filed in this repository. Choose one of: {repositories}.",
     DraftFlaw.UNKNOWN_ITEM: "It needs or cites something that does not exist. Use only keys of this "
-    "proposal, and items that you were shown, each with its repository.",
+    "draft, and items that you were shown, each with its repository.",
     DraftFlaw.CYCLE: "Its needs form a cycle, so it could never start. Remove one of them.",
-    DraftFlaw.DUPLICATE: "It repeats the item named here, or else an earlier issue of this proposal. "
+    DraftFlaw.DUPLICATE: "It repeats the item named here, or else an earlier issue of this draft. "
     "Remove it, and list its lines as left out if no issue covers them.",
     DraftFlaw.NO_QUOTE: "Its quote is not in the plan. Copy a few words of the plan exactly.",
     DraftFlaw.NO_CRITERIA: "Its body has no list of acceptance criteria.",

@@ -252,7 +252,7 @@ class SplitRunner(DraftRunner):
             draft_id,
             item,
             VERIFIER_STEP,
-            ", ".join(flaws) or ("no problems" if verified else "no proposal of a model"),
+            ", ".join(flaws) or ("no problems" if verified else "no draft of a model"),
             stands,
         )
 

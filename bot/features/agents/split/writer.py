@@ -96,7 +96,7 @@ def render_draft(
         notes = [say.by_model(model=finished.model, agent=finished.agent)]
         notes += [say.in_part(count=lines_read)] if lines_read else []
         notes += (*missing_bases, *gaps)
-        notes += [say.revised(), say.how_to_wish()] if brief.wish else [say.how_to_wish()]
+        notes += [say.revised(), say.how_to_give_feedback()] if brief.wish else [say.how_to_give_feedback()]
         signature = "\n\n".join(notes)
         rendered = replace(writer.render(verified, signature, {}), signature=signature)
         if rendered.text is not None or not (verified.problems or verified.issues or lines_read):

@@ -46,7 +46,7 @@ class CloseDraftComment(Action, omit_defaults=True):  # so that the state of an 
             perform=close_draft_comment,
             settle=settle_draft_comment,
             describe=lambda action, log: (
-                f"mark the proposal of draft {action.draft} in {log.format_item(action.item)} as closed"
+                f"mark the comment of draft {action.draft} in {log.format_item(action.item)} as closed"
             ),
             render=lambda task, action, audience: replace(task, text=_render_closing_text(action, audience)),
             render_preview=_render_closing_text,

@@ -75,7 +75,7 @@ class EditDraftComment(Action):
             late_write_harm=LateWriteHarm.NONE,
             perform=_write_edit,
             describe=lambda action, log: (
-                f"write the edit of {format_provenance(action.by)} into the proposal of draft {action.draft} "
+                f"write the edit of {format_provenance(action.by)} into the comment of draft {action.draft} "
                 f"in {log.format_item(action.item)}"
             ),
             render=_prepare_edit,

@@ -56,7 +56,7 @@ class DraftCommentNoteDue(FeatureInbound):
     note: DraftCommentNote
 
     def describe(self, log: LogFormatter) -> str:
-        return f"the proposal of draft {self.note.draft} has a new note"
+        return f"the comment of draft {self.note.draft} has a new note"
 
 
 @kind("write-proposal-note")
@@ -75,7 +75,7 @@ class WriteDraftCommentNote(Action):
             late_write_harm=LateWriteHarm.NONE,
             perform=_write_note,
             describe=lambda action, log: (
-                f"write a note into the proposal of draft {action.note.draft} in {log.format_item(action.item)}"
+                f"write a note into the comment of draft {action.note.draft} in {log.format_item(action.item)}"
             ),
             render=_prepare_note,
         )

@@ -123,7 +123,7 @@ class DraftCommentNoted(WriteOutcomeDetail):
     """The digest of the comment's text before the change, which shows whether a person had edited it."""
 
     def describe(self, log: LogFormatter) -> str:
-        return "the proposal shows the note"
+        return "the draft shows the note"
 
 
 @kind("proposal-edit-overwritten")

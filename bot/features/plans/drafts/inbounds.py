@@ -106,7 +106,7 @@ class DraftCommentFoundClosed(FeatureInbound):
     item: IssueId
 
     def describe(self, log: LogFormatter) -> str:
-        return f"the proposal of draft {self.draft} of {log.format_item(self.item)} says that it has ended"
+        return f"the comment of draft {self.draft} of {log.format_item(self.item)} says that it has ended"
 
 
 @kind("section-due")

@@ -62,4 +62,4 @@ async def postpone_edit_until_receipt(edit: CommentWritten, request: GatherReque
         if action_id is None:
             continue
         if await fetch_posted_comment_id(action_id, request, sources) == edit.comment.id:
-            raise Outage("the edited proposal is not yet recorded as posted")
+            raise Outage("the edited draft is not yet recorded as posted")

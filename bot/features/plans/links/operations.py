@@ -32,7 +32,7 @@ def _make_link_handler(parts: HandlerParts) -> Handler[Link, Outcome]:
         if has_pull_as_parent(new_link, caller.state):
             raise UserMistake(f"{words} is not possible: a pull request cannot be the parent of an issue")
         refusal = UserMistake(
-            f"{words} is not possible: it needs triage rights at one of the two, whose readers must see the other. "
+            f"{words} is not possible: it needs triage access at one of the two, whose readers must see the other. "
             "An item outside the ecosystem can only be depended on"
         )
         if (thread := find_thread_for_link(new_link, caller.works, caller.state)) is None:

@@ -68,7 +68,7 @@ class PassagesMoved(Fact):
             PLAN_SUGGESTIONS.put(branch, self.item, tuple(moved), index)
 
     def describe(self, log: LogFormatter) -> str:
-        return f"passages of {log.format_item(self.item)} keep their work"
+        return f"the lines of {log.format_item(self.item)} keep their work"
 
 
 def _list_followed_passages(plan: IssueId, state: State) -> list[Span]:

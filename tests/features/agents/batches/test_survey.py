@@ -58,7 +58,7 @@ def test_script_gets_issues_only_where_it_changes_something_and_equal_diffs_stan
 
     assert proposal.count("note -->") == 1
     assert "It changes nothing (2): shop-1, shop-2" in proposal
-    assert ("the look failed there (1): shop-4" in proposal, "secret" in proposal) == (True, False)
+    assert ("the preview failed there (1): shop-4" in proposal, "secret" in proposal) == (True, False)
     harness.edit_proposal("repository: shop-0, shop-3", "repository: shop-3")
     harness.tell("/ecos approve")
     assert [*harness.list_requests()] == ["shop-3#1"]
@@ -172,7 +172,7 @@ def test_edit_cannot_add_an_order_that_nobody_asked_for():
 @pytest.mark.parametrize(("choice", "count"), [("", 1), ("--repository shop-0, shop-4", 2)])
 def test_repository_whose_look_fails_is_in_an_order_only_if_a_person_has_chosen_it(choice, count):
     harness = LookHarness({"shop-0": COPIES["shop-0"], "shop-4": Sighting(0, fault="the clone has failed")})
-    assert "the look failed there (1): shop-4" in harness.tell(f"{COPY} {choice} --every week")
+    assert "the preview failed there (1): shop-4" in harness.tell(f"{COPY} {choice} --every week")
     harness.tell("/ecos approve")
 
     (order,) = RECURRING_CHANGES.of(harness.state).values()

@@ -129,7 +129,7 @@ class OrderHarness(RunHarness):
 
     def list_rounds(self):
         """List the master issues that ecos has opened."""
-        issues = (issue for issue in self.world.store.issues.values() if "is a round" in (issue.body or ""))
+        issues = (issue for issue in self.world.store.issues.values() if "is an occurrence" in (issue.body or ""))
         return sorted(self.format_issue_name(issue.at) for issue in issues)
 
     def list_open_issues(self):

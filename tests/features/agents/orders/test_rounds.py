@@ -119,7 +119,7 @@ def test_round_is_skipped_while_the_last_is_open_and_the_brief_says_so_until_tha
     harness.pass_weeks()
 
     assert (harness.count_writes(), len(harness.looks)) == (writes, looks)
-    assert f"was skipped, since {harness.plan} was still open" in harness.read_brief()
+    assert f"Skipped on {harness.plan} was still open" in harness.read_brief()
     assert "was skipped" in sign_in_with_key(harness).html("/")
     harness.finish_issues()
     assert not harness.read_brief()
@@ -236,7 +236,7 @@ def test_order_ends_when_its_approver_loses_their_rights_but_not_in_an_outage():
     harness.world.faults = FaultSchedule()
     harness.set_role("WAZAA", Permission.READ)
     harness.pass_weeks()
-    assert "`anna` has lost the rights" in harness.read_brief()
+    assert "`anna` has lost the access" in harness.read_brief()
     harness.set_role("WAZAA", Permission.ADMIN)
     harness.pass_weeks()
 
@@ -269,7 +269,7 @@ def test_source_that_has_become_private_is_not_copied_or_named_in_public():
 
     assert (len(harness.looks), harness.list_rounds()) == (looks, [])
     assert "none of its repositories" in harness.read_brief()
-    assert "Nothing is repeated" in harness.tell("/ecos orders", "shop-0#1")
+    assert "No recurring changes" in harness.tell("/ecos orders", "shop-0#1")
     assert "pre-commit" not in harness.tell("/ecos orders")
 
 

@@ -78,7 +78,7 @@ async def test_split_instruction_without_a_model_fails_but_reports_the_written_m
         code, said = await bench.split("api:plan.md", "make it one issue", "--yes")
 
         assert (code, len(bench.list_own_issues())) == (1, 1)
-        assert "need a language model" in said
+        assert "needs a language model" in said
         assert "Nothing was changed" not in said
         assert "shop/api#1 has the file's text" in said
 
@@ -111,7 +111,7 @@ async def test_splitting_a_file_needs_write_permission_and_is_unavailable_to_age
     async def role(repo):
         return Permission.TRIAGE
 
-    with pytest.raises(UserMistake, match="needs write rights"):
+    with pytest.raises(UserMistake, match="needs write access"):
         await split_file(None, Actor(7, "tom"), role, 1, "plan.md")
     agent = ApiTokenGrant("ada", everything=True, agent=True)
     assert not any(has_right(agent, operation.right) for operation in (PREVIEW, WRITE))

@@ -123,7 +123,7 @@ def test_changed_file_names_the_open_issue_only_if_its_passage_differs():
     world.approve()
 
     assert "has changed" not in world.split(FILE.replace("blue", "red"))
-    assert "its passage has changed, first at `LIMIT" in world.split(FILE.replace("RATE_7 ", "LIMIT "))
+    assert "has changed, first at `LIMIT" in world.split(FILE.replace("RATE_7 ", "LIMIT "))
 
 
 def test_file_with_all_its_work_in_tags_is_a_plan():

@@ -191,7 +191,7 @@ def test_revision_request_and_approval_in_one_comment_file_the_issues_once():
 def test_revision_request_without_a_model_leaves_the_split_proposal_unchanged():
     world = start_with_split_proposal()
 
-    assert "need a language model" in world.tell("/ecos split merge N1 and N2")
+    assert "needs a language model" in world.tell("/ecos split merge N1 and N2")
     assert "N3 is filed" in world.tell("/ecos approve")
 
 

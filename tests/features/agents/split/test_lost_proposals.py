@@ -10,7 +10,7 @@ from tests.features.upkeep.polling.restore_harness import PLAN, Laptop
 pytestmark = pytest.mark.slow
 
 long = pytest.mark.long
-ADVICE = "Comment `/ecos split` for a new proposal."
+ADVICE = "Comment `/ecos split` for a new draft."
 
 
 def get_proposal(laptop):

@@ -61,7 +61,7 @@ def answer_with(issues, *left_out):
 
 def test_approval_files_the_step_with_its_own_label_and_what_follows_waits():
     world = start_with_split_proposal(PLAN, replace(POLICY, agent_rules=AgentRules(label="go")))
-    assert "N2 is a step for a person" in world.proposal().body
+    assert "N2 is a manual task" in world.proposal().body
 
     world.tell("/ecos approve")
 

@@ -79,7 +79,7 @@ def test_passage_is_not_copied_where_readers_may_not_see_the_plan():
     world.act(acts.ChangeVisibility("anna", WAZAA, Visibility.PRIVATE))
     world.edit_body("anna", HERE, TASK_WITH_CODE)
 
-    assert "No passage is copied into N1" in world.tell("/ecos split")
+    assert "not copied into N1" in world.tell("/ecos split")
     world.tell("/ecos approve")
 
     assert ["seconds" in issue.body for issue in world.filed()] == [False]
@@ -101,7 +101,7 @@ def test_second_split_unticks_an_issue_for_filed_passages_until_they_are_undone(
     world.change(("N1 `Measure load`", "N1 `Add a meter`"))
     world.tell("/ecos approve")
 
-    assert "was filed for its passages" in world.tell("/ecos split")
+    assert "was filed for the same lines" in world.tell("/ecos split")
     assert not parse_split_draft(world.proposal().body).issues
 
     world.tell("/ecos reject")
@@ -154,7 +154,7 @@ def test_fifty_long_issues_fit_into_one_comment_and_are_filed_by_one_approval():
 def test_split_beyond_the_limit_is_refused_and_proposes_nothing():
     world = propose_many(MAX_PROPOSED_ISSUES + 1)
 
-    assert "needs 51 issues, but a proposal has at most 50" in world.list_reply_texts(HERE)[-1]
+    assert "needs 51 issues, but a draft has at most 50" in world.list_reply_texts(HERE)[-1]
     assert not any("N1" in reply for reply in world.list_reply_texts(HERE))
 
 

@@ -16,7 +16,7 @@ from tests.features.agents.claims.harness import AgentHarness
 from tests.replica.virtual import SimulatedProcess
 
 PLANNING = "The planner is reading and writing (call 3 to the model)."
-REVIEWING = "Proposal 1 is being reviewed and improved (call 4 to the model)."
+REVIEWING = "Draft 1 is being reviewed and improved (call 4 to the model)."
 
 
 async def run_slowly(_, job, stepped):

@@ -116,7 +116,7 @@ def test_split_without_a_model_files_one_linked_issue_per_open_line() -> None:
     assert build_work_for_readers(world.state, None).get_status(new) is WorkStatus.BLOCKED
     assert world.counts() == (3, 2)
     assert "Alerts on slow agents" not in world.list_roll_up_texts(HERE)[0]
-    assert "comes from proposal" in world.tell("/ecos why", where="FLUENCE#21")
+    assert "comes from draft" in world.tell("/ecos why", where="FLUENCE#21")
 
     world.edit_body("anna", HERE, "News.\n\n" + PLAN.replace("Alerts on", "Loud alerts on"))
     again = comment.parse_split_draft(world.tell("/ecos split"))

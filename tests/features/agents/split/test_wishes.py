@@ -313,7 +313,7 @@ def test_wish_from_the_terminal_is_not_quoted_on_a_public_plan():
     world.settle()
 
     comment = world.list_reply_texts(world.plan)[-1]
-    assert ("The wish went to" in comment, "Orsay" in comment) == (True, False)
+    assert ("feedback went to" in comment, "Orsay" in comment) == (True, False)
     audience = LedgerView(world.history, world.state).build_audience()
     [row] = describe_plan_feedback(world.get_item_id(world.plan), audience, audience.language)
     assert row.by == "operator", "the login on the machine is not shown"

@@ -58,7 +58,7 @@ def test_red_base_that_can_be_compared_is_no_warning():
     test = describe(SuiteRun((OLD_FAILURES, CommandRun(BUILD, "build", True))))
 
     assert (test.outcome, test.has_problem) == ("failed", False)
-    assert "They hold nothing up" in format_base_test(test)[-1]
+    assert "block nothing" in format_base_test(test)[-1]
 
 
 def test_only_the_first_failed_tests_are_named_and_without_secrets():
@@ -87,7 +87,7 @@ def test_tests_that_cannot_even_load_are_a_warning_and_no_harmless_old_failures(
 
     assert (test.has_problem, test.stops_work) == (True, False)
     assert "--ask-agent" in describe_base_test(test)
-    assert "hold nothing up" not in describe_base_test(test)
+    assert "block nothing" not in describe_base_test(test)
 
 
 def test_running_ecos_up_says_all_of_a_stop_but_of_advice_only_where_to_read_it():
@@ -114,7 +114,7 @@ def test_command_that_checks_nothing_is_a_warning_with_its_cause_and_the_ways_on
     _, *lines, sentence = format_base_test(test)
     for words in ("Warning: ", '"not checked"', "`lint` (it exited with code 1)", "--test ", "--ask-agent"):
         assert words in sentence
-    assert "hold nothing up" not in sentence
+    assert "block nothing" not in sentence
     assert "non vérifiées" in describe_base_test(test, Language.FRENCH)
     assert lines[len(SETUP) :] == [
         "  test   pytest: 251 pass, 2 fail already",

@@ -80,7 +80,7 @@ def test_token_for_public_repositories_is_no_warning_for_work_in_those():
 @pytest.mark.slow
 def test_owner_who_has_ended_the_adoption_is_not_warned_of_it():
     desk = MergeHarness(policy=replace(MERGE_ENABLED_POLICY, adopted=()))
-    assert "Run `ecos adopt` if" in "".join(list_github_warnings(desk))
+    assert "ecos does not keep GitHub up to date" in "".join(list_github_warnings(desk))
 
     desk.comment_and_settle("gerivdb", desk.plan, "/ecos adopt")
     desk.comment_and_settle("gerivdb", desk.plan, "/ecos adopt --stop")

@@ -20,6 +20,7 @@ from tests.features.agents.claims.harness import AgentHarness
 from tests.features.agents.split.split_harness import HERE, SplitHarness
 from tests.lab.sandbox.client import START
 from tests.runner_calls import EVERYBODY
+from tests.text.words_of_0_6 import EDITING_HELP, write_as_0_6
 
 NAME = "gerivdb/WAZAA"
 PRIVATE = "/home/ada"
@@ -191,6 +192,26 @@ def test_tick_that_crosses_the_note_is_kept(is_attempted):
 
 
 @pytest.mark.slow
+def test_draft_in_the_words_of_0_6_keeps_its_note_and_is_edited_approved_and_undone(monkeypatch):
+    with write_as_0_6(monkeypatch):
+        thread = Thread().split().wait(60_000)
+    posted = thread.proposal()
+    assert EDITING_HELP in posted.body
+    assert "all the same" in thread.note
+
+    thread.crash_and_restart()
+    assert thread.wait(10 * 60_000).proposal().body == posted.body
+
+    thread.edit_comment("anna", posted.id, posted.body.replace("[x] N2", "[ ] N2"))
+    thread.wait(60_000).tell("/ecos approve")
+    assert len(thread.filed()) == 1
+    assert "/ecos approve" not in thread.world.store.comments[posted.id].body
+
+    thread.tell("/ecos undo split")
+    assert "is closed as not planned" in thread.list_reply_texts(HERE)[-1]
+
+
+@pytest.mark.slow
 def test_proposal_from_before_an_upgrade_is_left_alone():
     thread = Thread()
     thread.board.draft_checker = None
@@ -221,9 +242,9 @@ def test_proposal_says_where_the_night_ends_until_that_step_is_unticked():
     thread.edit_body("anna", HERE, plan)
     thread.wait(2_000).comment("anna", HERE, "/ecos split")
     thread.wait(20_000)
-    assert "The night will end at `N2`, which is a step for a person: no agent begins N3 until" in thread.note
+    assert "stop at `N2`, a manual task: no agent begins N3 until" in thread.note
 
     thread.edit_proposal("[x] N2", "[ ] N2")
     thread.wait(60_000)
 
-    assert "The night will end" not in thread.note
+    assert "Agents will stop" not in thread.note

@@ -141,7 +141,7 @@ def test_redraft_is_discarded_when_its_requester_loses_maintain_rights() -> None
     rest(harness)
 
     assert read_theory_section(harness) == before
-    assert "anna, who asked for it, no longer has maintain rights here" in harness.list_reply_texts("WAZAA#29")[-1]
+    assert "anna, who asked for it, no longer has maintain access here" in harness.list_reply_texts("WAZAA#29")[-1]
     assert not OPEN_DRAFTS.of(harness.state)
 
 

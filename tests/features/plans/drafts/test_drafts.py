@@ -98,7 +98,7 @@ def test_why_command_names_who_requested_and_approved_a_section() -> None:
     assert "Why [WAZAA" in told, "and its links as ever"
     words = "asked for by anna (admin), drafted by ecos by comparing words, approved by anna (admin)"
     assert f"{words}, kept up to date for anna." in told
-    assert "Proposal `" not in told
+    assert "Draft `" not in told
 
 
 def test_why_command_omits_a_section_that_cites_a_private_repository() -> None:
@@ -233,7 +233,7 @@ def test_auto_update_ends_when_its_requester_loses_maintain_permission() -> None
     harness.run_until_idle()
 
     assert read_theory_section(harness) == before
-    assert "anna, who asked for it, no longer has maintain rights here" in harness.list_reply_texts("WAZAA#29")[-1]
+    assert "anna, who asked for it, no longer has maintain access here" in harness.list_reply_texts("WAZAA#29")[-1]
     assert count_written_drafts(harness) == 1
 
 

@@ -305,7 +305,7 @@ def test_draft_without_a_model_keeps_the_pairs_that_a_person_has_confirmed():
 
     draft = strip_markup(ask_for_draft(harness))
 
-    assert "Linked, but not in the plan" not in draft
+    assert "Linked, but not named in the text of the plan" not in draft
     assert "found by its words" not in draft
     assert "names its issue" not in draft
     assert f"“Store gift cards”: {ISSUE} (“Store the gift cards”) is still open" in draft

@@ -187,7 +187,7 @@ def test_model_gets_nothing_once_the_requester_has_lost_the_right():
     harness.wait(MINUTES)
 
     assert list_judged(harness) == []
-    assert "no longer has maintain rights" in harness.list_reply_texts(PLAN)[-1]
+    assert "no longer has maintain access" in harness.list_reply_texts(PLAN)[-1]
 
 
 @pytest.mark.guard

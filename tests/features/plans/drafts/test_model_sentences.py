@@ -106,7 +106,7 @@ def test_update_keeps_what_was_approved_and_adds_no_guess_while_the_model_fails(
     assert {line for line in approved.splitlines() if "Searched" not in line} < set(renewed.splitlines())
     assert "Only linked work was read" in renewed
     assert "found by its words" not in renewed
-    assert "newer passages or work were not compared" in renewed
+    assert "newer text or work was not compared" in renewed
 
     model.raw_answer = None
     model.matches = [{"theory": "A wall", "work": ["A wall display"]}]

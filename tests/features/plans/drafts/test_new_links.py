@@ -25,6 +25,7 @@ from tests.features.plans.drafts.unlinked_work_harness import (
 )
 from tests.features.plans.native.native_harness import list_native_relations
 from tests.state import harness as small
+from tests.text.words_of_0_6 import UNPLANNED_HEADING, write_as_0_6
 
 pytestmark = pytest.mark.slow
 
@@ -99,6 +100,27 @@ def test_item_whose_line_a_person_deletes_is_not_linked_and_leaves_a_gap():
     assert ISSUE not in section
 
 
+def test_comparison_in_the_words_of_0_6_is_edited_approved_updated_and_undone(monkeypatch):
+    harness = start_with_unlinked_work()
+    chore = harness.create_issue("anna", "WAZAA", "Sweep the yard", f"Part of {PLAN}")
+    harness.run_until_idle()
+    with write_as_0_6(monkeypatch):
+        assert UNPLANNED_HEADING in ask_for_draft(harness, f"{DOCS} --auto-update")
+
+    delete_link_line(harness)
+    say(harness, "/ecos approve")
+    assert ISSUE not in strip_markup(read_theory_section(harness))
+
+    harness.act(
+        acts.EditIssue("anna", RepoName("gerivdb", "WAZAA"), harness.get_item_id(chore).number, "Rake the yard")
+    )
+    harness.wait(HOUR).run_until_idle()
+    assert "Rake the yard" in read_theory_section(harness)
+
+    say(harness, "/ecos undo section")
+    assert "ecos:section" not in harness.get_body(PLAN)
+
+
 def test_person_who_has_changed_more_than_the_links_gets_their_text_without_the_list():
     harness = start_with_unlinked_work()
     ask_for_draft(harness)
@@ -141,7 +163,7 @@ def test_lines_get_the_approved_work_unless_it_covers_them_only_in_part():
     model = harness.course.crew
     model.matches[0] = model.matches[0] | {"missing": "Nothing retries a bounced message."}
     ask_for_draft(harness)
-    assert "`/ecos docs --lines` adds the numbers" in say(harness, "/ecos approve")
+    assert "count once: `/ecos docs --lines`" in say(harness, "/ecos approve")
     model.matches.pop()
 
     proposal = ask_for_draft(harness, "/ecos docs --lines")
@@ -239,7 +261,7 @@ def test_undo_takes_the_links_back_and_they_may_be_proposed_again(command, undo)
     harness = start_with_approval(command)
     harness.wait(HOUR).run_until_idle()
 
-    assert "The 2 links that its approval made are taken back" in say(harness, f"/ecos {undo}")
+    assert "The 2 links that its approval made are removed" in say(harness, f"/ecos {undo}")
 
     assert harness.list_links() == set()
     assert find_parent_on_github(harness, ISSUE) is None

@@ -28,7 +28,7 @@ def asking(team: Team) -> list[str]:
     ("command", "language", "last_line", "still_open"),
     [
         ("approve", "en", "was approved.", 0),
-        ("reject", "fr", "a été close sans approbation.", 0),
+        ("reject", "fr", "a été clos sans approbation.", 0),
         (SUMMARY, "en", "was replaced by", 1),
     ],
 )
@@ -92,8 +92,8 @@ def test_command_for_a_replaced_proposal_names_the_open_one_and_leaves_it_open(c
     team.ask(f"{command} {first}", PLAN)
 
     first_proposal, *_, reply = team.list_reply_texts(PLAN)
-    assert f"Nothing was changed. Proposal `{first}` was replaced by `{third}`." in reply
-    assert f"Proposal `{first}` was replaced by `{second}`." in first_proposal
+    assert f"Nothing was changed. Draft `{first}` was replaced by `{third}`." in reply
+    assert f"Draft `{first}` was replaced by `{second}`." in first_proposal
     assert is_marked_closed(first, first_proposal)
     assert not is_marked_closed(second, first_proposal)
     assert [*OPEN_DRAFTS.of(team.state)] == [third]

@@ -147,7 +147,7 @@ def test_auto_tick_ends_when_its_requester_loses_maintain_permission() -> None:
     plan.harness.act(acts.SetRole("anna", parse_issue_name(HERE).repo, "anna", Permission.WRITE))
     plan.close(plan.first)
     assert plan.now == plan.text
-    assert "no longer has maintain rights" in plan.harness.list_reply_texts(HERE)[-1]
+    assert "no longer has maintain access" in plan.harness.list_reply_texts(HERE)[-1]
 
 
 @pytest.mark.guard
@@ -297,9 +297,7 @@ def test_approval_of_lines_names_the_section_that_it_outdates() -> None:
 
     plan.say("docs --lines")
 
-    assert "“Plan and progress” still tells of the lines as they were: `/ecos docs --link-theory`" in plan.say(
-        "approve"
-    )
+    assert "“Plan and progress”, which still shows the old lines: `/ecos docs --link-theory`" in plan.say("approve")
 
 
 def test_section_that_updates_itself_has_no_date_and_is_not_called_outdated() -> None:

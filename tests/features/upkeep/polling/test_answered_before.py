@@ -198,7 +198,7 @@ def test_approving_a_proposal_lost_in_a_restore_suggests_splitting_again():
     before = laptop.count_issues()
     laptop.lose("restore")
     _, notice = laptop.list_reply_texts(PLAN)
-    assert f"no longer knows the proposal `{draft}`" in notice
+    assert f"no longer knows the draft `{draft}`" in notice
 
     laptop.tell(f"/ecos approve {draft}")
     assert "This installation of ecos knows no such open draft" in laptop.list_reply_texts(PLAN)[-1]

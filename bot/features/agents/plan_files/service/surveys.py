@@ -64,7 +64,7 @@ async def survey_placement(
 def _explain_empty_survey(survey: Survey, typed: TypedPlan, state: State) -> str:
     if survey.unseen:
         names = ", ".join(_get_name(repo, state) for repo in survey.unseen)
-        advice = "Between private repositories, `share_code` in the policy allows that"
+        advice = "Between private repositories, `share_code` in `ecosystem.yml` allows that"
         return f"with {names}, code would reach readers who may not see it. {advice}"
     if typed.repositories:
         advice = "Name those that get the copy with --repository, or leave it out for all that have the path"

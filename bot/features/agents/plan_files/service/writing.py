@@ -44,7 +44,7 @@ async def split_file(calls: Calls, by: Actor, get_permission: PermissionLookup, 
     Outage.
     """
     if not (await get_permission(repo)).is_at_least(REQUIRED_PERMISSION):
-        raise FileRefused(path, FileRefusalReason.NO_RIGHT, "that needs write rights in its repository")
+        raise FileRefused(path, FileRefusalReason.NO_RIGHT, "that needs write access in its repository")
     state = calls.replica.state
     file = await read_plan_file(calls.ports.github, state, state.repositories[repo], path, repo)
     issue = find_master_issue(file, state, calls.ports.history.get_text)

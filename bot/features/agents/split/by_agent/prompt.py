@@ -36,7 +36,7 @@ def render_agent_prompt(
     data = {**describe_plan(brief, text=f"see {_PLAN_PATH}"), **surroundings}
     has_long_task = not is_short_request(brief)
     blocks = [
-        texts["heading_for_wish" if brief.issues_at_work else "heading"],
+        texts["heading_for_feedback" if brief.issues_at_work else "heading"],
         texts["opening"].format(answer=ANSWER_FILE),
         render_instructions(SplitRole.PLANNER, brief, MAX_PROPOSED_ISSUES),
         PROMPTS["research"] if has_long_task else "",
@@ -52,7 +52,7 @@ def render_agent_prompt(
         ]
     blocks.append(correction)
     if last_draft:
-        blocks.append(_render_data({"proposal": get_answer_fields(last_draft)}))
+        blocks.append(_render_data({"draft": get_answer_fields(last_draft)}))
     blocks += [
         texts["last_check"] if has_long_task else "",
         texts["closing"].format(answer=ANSWER_FILE),

@@ -55,7 +55,7 @@ class DraftLost(Message):
     is_planned_anew: bool
 
     def render(self, audience: Audience) -> str:
-        return TEXTS[audience.language].proposal_lost(draft=self.draft or "", is_planned_anew=self.is_planned_anew)
+        return TEXTS[audience.language].draft_lost(draft=self.draft or "", is_planned_anew=self.is_planned_anew)
 
 
 def decide_lost_draft(inbound: Inbound, situation: Situation) -> Decision:

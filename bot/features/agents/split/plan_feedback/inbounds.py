@@ -19,7 +19,7 @@ class PlanFeedbackSubmitted(FeatureInbound):
     words: Span
 
     def describe(self, log: LogFormatter) -> str:
-        return f"{self.by.login} sent a wish for {log.format_item(self.item)}"
+        return f"{self.by.login} sent feedback on {log.format_item(self.item)}"
 
 
 class Handover(Record):
@@ -42,4 +42,4 @@ class PlanFeedbackAdvanced(FeatureInbound):
     """Whether the planner has removed all issues of the open draft."""
 
     def describe(self, log: LogFormatter) -> str:
-        return f"a wish for {log.format_item(self.item)} goes on"
+        return f"the feedback on {log.format_item(self.item)} goes on"

@@ -31,6 +31,7 @@ from bot.record.snapshots import Actor
 from bot.record.text import Place, make_salted_text
 from bot.runner_api.preflight.report import Preflight, PreflightObstacle, Problem
 from bot.state.feature_tables.standing_back import is_standing_back
+from bot.text.earlier_wording import update_wording
 
 POLL_INTERVAL = Duration(3_000)
 """The time between two polls of the runners and the tests, for a new draft. A poll costs no request."""
@@ -123,7 +124,9 @@ class ProposalPreflights(FeatureWorker):
             return True
         call = build_comment_call(repository.installation, repository.snapshot.name, Origin(item, draft.comment))
         comment = read_current_comment(await context.send(call))
-        if comment is None or read_note(comment.body) == text or draft_id not in OPEN_DRAFTS.of(context.state):
+        if comment is None or draft_id not in OPEN_DRAFTS.of(context.state):
+            return True
+        if update_wording(read_note(comment.body) or "") == update_wording(text):
             return True
         if not is_same_text(extract_draft_text(comment.body), context.words(draft.body)):
             return False  # A poll would take the person's edit for ecos's own.

@@ -21,6 +21,7 @@ from bot.record.draft import DraftAuthorKind
 from bot.record.fact import PlanEntry
 from bot.record.text import Span
 from bot.state.feature_tables.plans import PassageWork, list_gaps
+from bot.text.earlier_wording import update_wording
 from bot.text.passage_places import find_place, list_passage_places, pair_texts
 from bot.text.plan.reader import FINISHED_MARK
 
@@ -114,7 +115,7 @@ def _keep_candidates(brief: Brief, items: Collection[IssueId]) -> Brief:
 
 
 def _list_lines(text: str) -> list[str]:
-    return [line for line in map(str.strip, text.splitlines()) if line]
+    return [line for line in map(str.strip, update_wording(text).splitlines()) if line]
 
 
 def _list_kept_rows(proposed_text: str, approved_text: str) -> list[str]:

@@ -78,7 +78,7 @@ class Views:
     def check_plan(self, step):
         text = self._terminal.read_text("plan", self._item)
         if step.kind is StepKind.APPROVE:
-            assert "Next: read the proposal, then run ecos approve" in text
+            assert "Next: read the draft, then run ecos approve" in text
         else:
             self._check_text(text, step)
         assert bool(re.search(r"\b[1-9]\d* of \d+ pull requests? can merge", text)) == step.can_merge, text
