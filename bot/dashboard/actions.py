@@ -12,14 +12,14 @@ from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, Permission, TextId
 from bot.dashboard.drafts import forms as draft_forms
 from bot.dashboard.issue.link_forms import LINK_FORMS
-from bot.dashboard.page import BotParts, Forbidden, FormNotice, FormPage, NotFound, Request, Viewer
+from bot.dashboard.page import BotParts, Forbidden, FormNotice, FormPage, Request, Viewer
 from bot.dashboard.plan_closing import handle_plan_closing
+from bot.dashboard.profile_forms import handle_limit, handle_pause
 from bot.dashboard.review.dropping import handle_drop
 from bot.dashboard.review.feedback.forms import FEEDBACK_BUTTONS
 from bot.dashboard.review.progress import READ_ROUTE, VIEWED_ROUTE, handle_read, handle_viewed
 from bot.dashboard.review.reverting import handle_revert
 from bot.dashboard.review.workflows import handle_workflow_approval
-from bot.dashboard.runs.access import can_see_profile, is_profile_owner, list_profile_repositories
 from bot.dashboard.starting.adoption import handle_adoption
 from bot.dashboard.starting.buttons import (
     act_as_operator,
@@ -44,15 +44,12 @@ from bot.features.agents.plan_files.refusal import FileRefusalReason, FileRefuse
 from bot.features.agents.plan_files.service.writing import REQUIRED_PERMISSION, split_file
 from bot.features.agents.runs.bookings.limits import is_base_failing
 from bot.features.agents.runs.consent.facts import build_consent_call
-from bot.features.agents.runs.facts import LimitsCalled
 from bot.features.agents.runs.service.requesting import TextNotApproved, request_run
 from bot.features.agents.split.open_lines import list_lines_without_work
 from bot.features.agents.tools.answering import MAX_ANSWER_LENGTH
 from bot.features.oversight.awareness.signal import AwarenessRuleId
 from bot.record.inbound import DashboardCommandSubmitted, FeatureInbound
-from bot.record.policy import Agent
 from bot.record.text import Span, Text
-from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.consent import find_time_of_last_request
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.run_requests import RunRequest
@@ -61,7 +58,7 @@ from bot.work.runnable import is_plan, list_issues_to_request
 
 _NO_OPEN_LINES_MESSAGE = message(
     "Nothing to propose from a checklist: this issue has no unticked line that lacks an issue. "
-    "A proposal appears only if a language model finds other work."
+    "A draft appears only if a language model finds other work."
 )
 
 
@@ -117,15 +114,16 @@ async def _handle_confirmation(viewer: Viewer, request: Request) -> None:
     await _submit_or_raise(viewer, request, NoChangeConfirmed(item, viewer.user, pending.text))
 
 
-async def _handle_silence(viewer: Viewer, request: Request, *, command: str) -> None:
+async def _handle_silence(viewer: Viewer, request: Request, *, command: str) -> FormNotice | None:
     """Give ``command``, which is ``silence`` or ``unsilence``, for the form's rule and item."""
     assert viewer.user is not None
     item = await authorize_form_item(viewer, request)
     rule = request.form.get("rule", "")
     if rule not in AwarenessRuleId:
         raise PageOutdated
-    duration = ("for", "14d") if command == "silence" else ()
+    duration = ("for", "14d") if command == "silence" and "for_good" not in request.form else ()
     await _submit_or_raise(viewer, request, DashboardCommandSubmitted(item, viewer.user, (command, rule, *duration)))
+    return FormNotice(message("Hidden for good.")) if "for_good" in request.form else None
 
 
 async def _handle_recurring_change_end(viewer: Viewer, request: Request) -> None:
@@ -145,7 +143,7 @@ async def _handle_track(viewer: Viewer, request: Request) -> str:
 async def _handle_split(viewer: Viewer, request: Request) -> FormNotice | str | None:
     """Ask for a split of the form's item. Return a notice if it has no open checklist lines to make issues from.
 
-    A split for further repositories returns the path of the plan's page, which will show the proposal.
+    A split for further repositories returns the path of the plan's page, which will show the draft.
     """
     assert viewer.user is not None
     item = await authorize_form_item(viewer, request)
@@ -158,7 +156,7 @@ async def _handle_split(viewer: Viewer, request: Request) -> FormNotice | str | 
 
 
 async def _handle_split_file(viewer: Viewer, request: Request) -> str:
-    """Have a plan file split, and return the path of its master issue, whose page shows the proposal."""
+    """Have a plan file split, and return the path of its master issue, whose page shows the draft."""
     assert viewer.user is not None
     repo, path = find_file(viewer, request.form)
     if not (await viewer.role(repo)).is_at_least(REQUIRED_PERMISSION):
@@ -172,7 +170,7 @@ async def _handle_split_file(viewer: Viewer, request: Request) -> str:
 
 
 async def _handle_change_request(viewer: Viewer, request: Request) -> None:
-    """Submit the viewer's request for changes as a ``repair`` command, with their text as its remark."""
+    """Submit the viewer's request for changes as a ``repair`` command, with their text as its feedback."""
     assert viewer.user is not None
     item = await authorize_form_item(viewer, request)
     words = request.form.get("text", "").replace("\r\n", "\n").strip()
@@ -259,35 +257,6 @@ async def _try_request_run(item: IssueId, run_request: RunRequest, parts: BotPar
     return True
 
 
-async def _handle_pause(viewer: Viewer, request: Request, *, paused: bool) -> None:
-    """Pause or resume the profile that the form names.
-
-    Anybody with write rights in all of the profile's repositories can pause it. Only its owner can resume it,
-    since that spends money.
-    """
-    parts = request.parts
-    agent = find_agent_by_name(request.form.get("profile", ""), parts.state)
-    if agent is None or not can_see_profile(viewer, agent, parts):
-        raise NotFound
-    if not is_profile_owner(viewer, agent, parts) and not (
-        paused and await _can_write_profile_repositories(viewer, agent, parts)
-    ):
-        raise Forbidden(
-            message(
-                "To pause a profile, you need write rights in all its repositories. "
-                "Only its user or an operator resumes it."
-            )
-        )
-    await submit_for_decision(parts, LimitsCalled(agent.name, (), (), paused, by_agent=False))
-
-
-async def _can_write_profile_repositories(viewer: Viewer, agent: Agent, parts: BotParts) -> bool:
-    for repo in list_profile_repositories(agent, parts):
-        if not (await viewer.role(repo)).is_at_least(Permission.WRITE):
-            return False
-    return True
-
-
 FORM_HANDLERS: dict[str, Callable[[Viewer, Request], Awaitable[str | FormNotice | FormPage | None]]] = {
     "/actions/adopt": handle_adoption,
     "/actions/track": _handle_track,
@@ -316,8 +285,9 @@ FORM_HANDLERS: dict[str, Callable[[Viewer, Request], Awaitable[str | FormNotice 
     **draft_forms.DRAFT_BUTTONS,
     VIEWED_ROUTE: handle_viewed,
     READ_ROUTE: handle_read,
-    "/actions/pause": partial(_handle_pause, paused=True),
-    "/actions/resume": partial(_handle_pause, paused=False),
+    "/actions/set-limit": handle_limit,
+    "/actions/pause": partial(handle_pause, paused=True),
+    "/actions/resume": partial(handle_pause, paused=False),
 }
 """The handler for each form's path.
 
@@ -333,16 +303,17 @@ CONFIRMATIONS = {
     "/actions/send-comments": message("The agent gets the open comments and findings with its next attempt."),
     "/actions/answer": message("Your answer is saved. ecos posts it on the issue."),
     "/actions/confirm": message("Confirmed. ecos now closes the issue as completed."),
-    "/actions/approve": message("The proposal is approved. ecos now applies it on GitHub."),
+    "/actions/approve": message("The draft is approved. ecos now applies it on GitHub."),
     "/actions/close-plan": message("The plan is closed on GitHub."),
     "/actions/confirm-suggestions": message("Confirmed. It now counts as the plan's work."),
     "/actions/reject-suggestion": message("Rejected. It will not be suggested for this plan again."),
-    "/actions/reject": message("The proposal is rejected."),
+    "/actions/reject": message("The draft is rejected."),
     "/actions/save-draft": draft_forms.SAVED_MESSAGE,
     "/actions/release": message("The issue no longer waits for you."),
     "/actions/stop": message("Stopped. No agent takes the issue until you let agents retry."),
     "/actions/pause": message("Paused. The agent takes no new work."),
     "/actions/resume": message("The agent tries again now."),
+    "/actions/set-limit": message("The new limit is saved."),
     "/actions/track": message("The issue is now a plan."),
     "/actions/silence": message("Hidden for two weeks."),
     "/actions/unsilence": message("It is no longer hidden."),

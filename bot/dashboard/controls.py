@@ -10,7 +10,7 @@ from bot.dashboard.page import BotParts, Viewer
 from bot.dashboard.runs.access import can_see_profile, is_profile_owner, may_read_transcript
 from bot.dashboard.submitting import find_item_by_path, format_item_path
 from bot.features.agents.claims.rules import identify_wait_for_person
-from bot.features.agents.runs.turn import Turn, TurnCause
+from bot.features.agents.runs.turn import DAILY_LIMITS, Turn, TurnCause
 from bot.features.agents.runs.turns.finder import find_approval_subject
 from bot.features.oversight.awareness.needs import Entry, NeedKind
 from bot.features.oversight.awareness.next_step.step import StepKind
@@ -35,6 +35,7 @@ class Operation(StrEnum):
     EDIT_COMMANDS = "edit-commands"
     EDIT_LINKS = "edit-links"
     END_RECURRING_CHANGE = "end-recurring-change"
+    RAISE_LIMIT = "raise-limit"
     READ_LOG = "read-log"
     RELEASE = "release"
     RESUME = "resume"
@@ -44,6 +45,7 @@ class Operation(StrEnum):
     RUN = "run"
     SEND_FEEDBACK = "send-feedback"
     SILENCE = "silence"
+    SILENCE_FOR_GOOD = "silence-for-good"
     SPLIT = "split"
 
 
@@ -65,6 +67,7 @@ _STEP_PERMISSIONS = {
     StepKind.CLOSE: Permission.TRIAGE,
 }
 """The buttons of the other steps only offer to read a page, which checks the access to its own controls."""
+RAISABLE_LIMITS = (*DAILY_LIMITS, TurnCause.OPEN_PULL_REQUESTS)
 _ENDINGS_OF_COMMANDS = (AgentAttemptEnding.SETUP_FAILED, AgentAttemptEnding.BASE_FAILED)
 
 
@@ -113,6 +116,8 @@ def _iter_signal_remedies(signal: AwarenessSignal, viewer: Viewer) -> Iterator[C
             yield _build_control(Operation.REVIEW, signal.evidence[0] if signal.evidence else item, viewer)
         case AwarenessRuleId.DROPPED | AwarenessRuleId.CIRCLE:
             yield _build_control(Operation.EDIT_LINKS, item, viewer)
+        case AwarenessRuleId.OLD_PIN:
+            yield _build_control(Operation.SILENCE_FOR_GOOD, item, viewer, rule=signal.rule.value, for_good="yes")
         case AwarenessRuleId.UNAPPROVED:
             yield _build_control(Operation.APPROVE_TEXT, item, viewer)
 
@@ -145,6 +150,8 @@ def iter_turn_controls(turn: Turn, viewer: Viewer) -> Iterator[Control]:
             yield _build_control(Operation.RUN, item, viewer)
         case TurnCause.PAUSED:
             yield _build_control(Operation.RESUME, item, viewer, profile=turn.profile)
+        case cause if cause in RAISABLE_LIMITS:
+            yield _build_control(Operation.RAISE_LIMIT, item, viewer, profile=turn.profile, limit=cause.value)
         case TurnCause.BASE:
             yield _build_control(Operation.RETRY, item, viewer, profile=turn.profile)
             yield _build_control(Operation.EDIT_COMMANDS, item, viewer)
@@ -200,7 +207,7 @@ async def _may_use(control: Control, viewer: Viewer, parts: BotParts) -> bool:
             return True
         case Operation.READ_LOG:
             return await may_read_transcript(viewer, parts, item)
-        case Operation.RESUME | Operation.RETRY:
+        case Operation.RAISE_LIMIT | Operation.RESUME | Operation.RETRY:
             agent = find_agent_by_name(control.fields["profile"], parts.state)
             return bool(agent and can_see_profile(viewer, agent, parts) and is_profile_owner(viewer, agent, parts))
         case Operation.APPROVE_TEXT | Operation.EDIT_COMMANDS | Operation.RUN:
@@ -214,6 +221,7 @@ async def _may_use(control: Control, viewer: Viewer, parts: BotParts) -> bool:
             | Operation.RELEASE
             | Operation.SEND_FEEDBACK
             | Operation.SILENCE
+            | Operation.SILENCE_FOR_GOOD
             | Operation.SPLIT
         ):
             return await viewer.has_permission(Permission.TRIAGE, item.repo)

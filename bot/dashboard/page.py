@@ -176,7 +176,7 @@ class FormNotice:
 
 
 class NotFoundWithPage(NotFound):
-    """Makes the dashboard answer 404 with ``page``, which says where to go instead."""
+    """Makes the dashboard answer with ``page``, which says where to go instead. The JSON version is a 404."""
 
     def __init__(self, advice: str, page: FormPage) -> None:
         super().__init__(advice)

@@ -6,7 +6,7 @@ from bot.features.pulls.merging.tools.closing import close_plan
 
 
 async def handle_plan_closing(viewer: Viewer, request: Request) -> str:
-    """Close the form's plan for a viewer with triage rights, and return the path of the home page."""
+    """Close the form's plan for a viewer with triage access, and return the path of the home page."""
     assert viewer.user is not None
     plan = await authorize_form_item(viewer, request)
     try:

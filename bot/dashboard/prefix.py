@@ -98,7 +98,6 @@ def add_prefix(response: Response, prefix: str) -> None:
 
 
 def _prefix_address(prefix: str, address: str) -> str:
-    """Put ``prefix`` before ``address`` unless it is there already, as in an address that was taken from
-    ``Referer``.
-    """
-    return address if address.startswith(f"{prefix}/") else prefix + address
+    """Put ``prefix`` before ``address``. One that was taken from ``Referer`` loses the prefix that it has."""
+    match = _PREFIXED_PATH_PATTERN.fullmatch(address)
+    return f"{prefix}/{match[2] or ''}" if match else prefix + address

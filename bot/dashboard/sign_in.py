@@ -118,7 +118,7 @@ class SignInFlow:
             structlog.get_logger().warning("dashboard: sign-in refused", reason=body["error"])
             raise UserMistake(
                 f"GitHub refused the sign-in ({body['error']}). Sign in again. If that fails too, "
-                "ask the operator to check ECOS_CLIENT_SECRET and the App's callback URL."
+                "ask whoever runs ecos to check ECOS_CLIENT_SECRET and the App's callback URL."
             )
         bearer = {"authorization": f"Bearer {body['access_token']}"}
         async with github.create_client(github.api) as client:

@@ -4,15 +4,17 @@ from collections.abc import Sequence
 from copy import replace
 from dataclasses import dataclass, field
 
-from bot.basics.vocabulary import DraftId, IssueId
+from bot.basics.vocabulary import DraftId, IssueId, Permission
 from bot.dashboard.controls import (
     Control,
+    Operation,
     find_request_version,
     list_entry_controls,
     list_signal_controls,
     select_usable_controls,
 )
 from bot.dashboard.page import BotParts, Viewer, format_iso_time
+from bot.dashboard.submitting import find_item_by_path
 from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.runs.turns.finder import find_approval_subject
 from bot.features.oversight.awareness.drafts import find_drafts
@@ -58,6 +60,8 @@ class SignalRow:
     """If the viewer can allow another person's request here, what identifies the item as this row shows it."""
     controls: list[Control] = field(default_factory=list)
     """The operations that it advises. :func:`offer_controls` leaves those that the viewer may use."""
+    shows_commands: bool = True
+    """Whether a page shows the commands of ``words`` too, since the viewer has no control in their place."""
 
 
 @dataclass(frozen=True)
@@ -119,7 +123,18 @@ def build_entry_row(entry: Entry, viewer: Viewer, more: int = 0) -> SignalRow:
 
 async def offer_controls(rows: Sequence[SignalRow], viewer: Viewer, parts: BotParts) -> list[SignalRow]:
     """Return ``rows`` with only the controls that the viewer may use. Roles are not cached with the rows."""
-    return [replace(row, controls=await select_usable_controls(row.controls, viewer, parts)) for row in rows]
+    offered = []
+    for row in rows:
+        controls = await select_usable_controls(row.controls, viewer, parts)
+        has_remedy = any(control.operation is not Operation.SILENCE for control in controls)
+        repo = find_named_item(row.item, viewer).repo
+        is_reader = viewer.user is not None and not await viewer.has_permission(Permission.TRIAGE, repo)
+        offered.append(replace(row, controls=controls, shows_commands=not (has_remedy or is_reader)))
+    return offered
+
+
+def find_named_item(item: NamedItem, viewer: Viewer) -> IssueId:
+    return find_item_by_path(viewer, f"{item.repository}/{item.number}")
 
 
 def _name_evidence(items: Sequence[IssueId], viewer: Viewer) -> Evidence:

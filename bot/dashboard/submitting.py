@@ -18,7 +18,7 @@ DECISION_TIMEOUT_SECONDS = 20.0
 """How long a submitted form waits for the bot's decision."""
 _PAGE_OUTDATED_MESSAGE = message("This has changed since you loaded the page. Go back, reload, and read it again.")
 _NO_RIGHT_MESSAGE = message(
-    "Your role on GitHub does not allow this. A proposal needs write rights in its repository, all else triage rights."
+    "Your role on GitHub does not allow this. A draft needs write access in its repository, all else triage access."
 )
 _OUTDATED_MISTAKE_KINDS = (MistakeKind.NO_SUCH_ITEM, MistakeKind.NO_SUCH_DRAFT, MistakeKind.DRAFT_EDITED_SINCE)
 

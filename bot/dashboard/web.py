@@ -94,7 +94,7 @@ SECURITY_HEADERS = {
 MAX_FORM_FIELDS = 2_000
 MAX_FORM_BYTES = 40_000
 MAX_LONG_FORM_BYTES = 2_000_000
-"""The limit for a plan, a proposal or a merge. It is more than they need, so that too long a text comes back."""
+"""The limit for a plan, a draft or a merge. It is more than they need, so that too long a text comes back."""
 _LONG_FORM_ROUTES = ("/preflight", TYPED_PLAN_ROUTE, READ_ROUTE, VIEWED_ROUTE, *DRAFT_BUTTONS, *FEEDBACK_BUTTONS)
 MAX_PATH_LENGTH = 1_000
 _HOST_HEADER_PATTERN = re.compile(r"(?:\[([0-9a-f:]+)\]|([\w.-]+))(?::[0-9]{1,5})?")
@@ -102,7 +102,9 @@ _NEEDS_SIGN_IN_TEXT = message("Sign in to see the work in the repositories that 
 _NEEDS_KEY_TEXT = message(
     "Open the address with the key that `ecos status --dashboard` prints. Each start has a new key."
 )
-_OPERATORS_ONLY_TEXT = message("This page is for operators. Ask one to add your login to ECOS_DASHBOARD_OPERATORS.")
+_OPERATORS_ONLY_TEXT = message(
+    "This page is for those who run ecos. Ask them to add your login to ECOS_DASHBOARD_OPERATORS."
+)
 
 
 def list_all_pages() -> tuple[Page[Any], ...]:
@@ -192,7 +194,7 @@ class Dashboard:
         host = _HOST_HEADER_PATTERN.fullmatch(http.headers.get("host", "").lower())
         path = http.scope["path"]
         if not host or (host[1] or host[2]) not in self._allowed_hosts:
-            return PlainTextResponse(f"To use this address, the operator must set {URL_VARIABLE}.\n", 421)
+            return PlainTextResponse(f"To use this address, whoever runs ecos must set {URL_VARIABLE}.\n", 421)
         if http.method == "POST":
             return await self._handle_post(http)
         if http.method not in ("GET", "HEAD"):
@@ -405,7 +407,7 @@ async def _read_form(http: Http) -> dict[str, str]:
         if len(body) > max_bytes or field_count > MAX_FORM_FIELDS:
             raise UserMistake(message("This form is too long. Go back and shorten it."))
     fields = parse_qsl(body.decode(errors="replace"), keep_blank_values=True)
-    # An empty field counts as missing, except that emptying a remark removes it.
+    # An empty field counts as missing, except that emptying a box of feedback removes it.
     return {name: value for name, value in fields if value or name.startswith(BOX_PREFIX)}
 
 
@@ -433,4 +435,8 @@ def _describe_error(error: Exception) -> tuple[int, str, str]:
             )
         case _:
             structlog.get_logger().error("dashboard: a bug in a page", exc_info=error)
-            return (500, message("A bug in ecos"), message("Tell the operator: the details are in the output of ecos."))
+            return (
+                500,
+                message("A bug in ecos"),
+                message("Tell whoever runs ecos: the details are in the output of ecos."),
+            )

@@ -1,4 +1,4 @@
-"""Builds the page of a draft that is not open: why it failed, where to go on, and what the person had typed."""
+"""Builds the page of a draft that is not open: how it ended, where to go on, and what the person had typed."""
 
 from collections.abc import Sequence
 from copy import replace
@@ -10,9 +10,10 @@ from bot.dashboard.drafts.typed_input import TypedInput
 from bot.dashboard.page import BotParts, FormPage, Viewer
 from bot.dashboard.submitting import format_item_path
 from bot.dashboard.translation import message
+from bot.features.agents.split_drafts.facts import SPLITS
 from bot.features.plans.drafts.handlers import APPROVAL_PERMISSION
 from bot.features.plans.drafts.inbounds import BRIEF_STEP, CrewReported, CrewStepped, make_step_cause
-from bot.features.plans.drafts.table import list_open_drafts
+from bot.features.plans.drafts.table import SECTION_TABLES, list_open_drafts
 from bot.features.plans.drafts.texts import explain_crew_fault
 from bot.orchestrator.why.cause_history import read_cause_events
 from bot.record.draft import CrewFault, DraftPurpose
@@ -20,23 +21,37 @@ from bot.record.draft_keys import make_report_cause
 from bot.record.inbound import Inbound
 from bot.record.payload import Received
 
-NOT_OPEN_MESSAGE = message("This proposal is not open, or you may not see it.")
+NOT_OPEN_MESSAGE = message("This draft is not open, or you may not see it.")
 
 
 @dataclass(frozen=True, slots=True)
 class EndedDraft:
-    """The data of ``proposal/ended.html``."""
+    """The data of ``draft/ended.html``."""
 
     error: str
     unsaved: Sequence[tuple[str, str]]
     """The name and typed value of each changed field."""
     wish: str
-    """The answers and wishes that no draft follows."""
+    """The answers and feedback that no draft follows."""
     fault: str = ""
     """Why no draft was written."""
     plan_path: str = ""
-    proposal_path: str = ""
+    draft_path: str = ""
     """The page of the draft that is open for the same plan."""
+
+
+def build_approved_page(name: DraftId, viewer: Viewer) -> FormPage | None:
+    """Return the page that says that the draft was approved, if it is the last one that a visible issue got."""
+    state = viewer.audience.state
+    items = [plan for plan, split in SPLITS.of(state).items() if split.draft == name and not split.undone]
+    for table in SECTION_TABLES.values():
+        items += [item for item, section in table.of(state).items() if section.approved_draft == name]
+    if not items or items[0] not in state.items:
+        return None
+    page = "masters" if items[0] in viewer.audience.work.masters else "issues"
+    plan_path = f"/{page}/{format_item_path(viewer, items[0])}"
+    approved = EndedDraft(error=message("This draft is approved."), unsaved=(), wish="", plan_path=plan_path)
+    return FormPage("draft/ended.html", message("Draft"), approved)
 
 
 async def build_ended_page(
@@ -55,7 +70,7 @@ async def build_ended_page(
         ended = replace(
             ended,
             plan_path=f"/issues/{format_item_path(viewer, report.item)}",
-            proposal_path=f"/drafts/{open_splits[-1]}" if open_splits else "",
+            draft_path=f"/drafts/{open_splits[-1]}" if open_splits else "",
         )
         if report.fault is CrewFault.EMPTY:
             ended = replace(ended, error=message("ecos found nothing to propose."))
@@ -63,10 +78,10 @@ async def build_ended_page(
             fault = report.fault and explain_crew_fault(
                 report.fault, report.flaws, state.policy.language, is_sandbox=state.is_practice, agent=report.agent
             )
-            ended = replace(ended, error=message("No proposal was written."), fault=str(fault or ""))
+            ended = replace(ended, error=message("No draft was written."), fault=str(fault or ""))
         if report.body is None:
             ended = replace(ended, wish=_read_plan_feedback(name, parts))
-    return FormPage("proposal/ended.html", message("Proposal"), ended, 404)
+    return FormPage("draft/ended.html", message("Draft"), ended, 404)
 
 
 def _read_plan_feedback(name: DraftId, parts: BotParts) -> str:

@@ -12,9 +12,15 @@ from bot.basics.errors import Outage, UserMistake
 from bot.basics.vocabulary import DraftId, TextId
 from bot.dashboard.drafts.editor import Problem, describe_mistakes
 from bot.dashboard.drafts.ended import NOT_OPEN_MESSAGE, build_ended_page
-from bot.dashboard.drafts.page import DRAFT_PAGE, describe_draft, narrow_to_readers, read_draft_text
+from bot.dashboard.drafts.page import (
+    DRAFT_PAGE,
+    describe_draft,
+    list_saved_problems,
+    narrow_to_readers,
+    read_draft_text,
+)
 from bot.dashboard.drafts.typed_input import TypedInput, read_typed_input
-from bot.dashboard.page import Forbidden, FormPage, NotFound, Request, Viewer
+from bot.dashboard.page import Forbidden, FormNotice, FormPage, NotFound, Request, Viewer
 from bot.dashboard.starting.adoption import handle_adoption
 from bot.dashboard.starting.buttons import get_together_choice, record_together_choice
 from bot.dashboard.starting.command_forms import handle_command_buttons, save_edited_commands
@@ -51,17 +57,18 @@ from bot.system.tasks import wait_for
 _CHANGED_MESSAGE = message(
     "This has changed since you loaded the page. What you typed is kept below, and is not saved yet. Read it again."
 )
-_ENDED_MESSAGE = message("This has changed since you loaded the page: the proposal is no longer open.")
+_ENDED_MESSAGE = message("This has changed since you loaded the page: the draft is no longer open.")
 _OUTAGE_MESSAGE = message(
     "GitHub or a part of ecos does not answer, so this is not confirmed. "
     "What you typed is kept below. Try again in a minute."
 )
 _HIDDEN_TEXT_MESSAGE = message("Remove what GitHub could hide: `<!`, `<?`, link definitions and invisible characters.")
 SAVED_MESSAGE = message("Your changes are saved, also in the comment on GitHub.")
+_SAVED_WITH_PROBLEMS_MESSAGE = message("Saved, but the draft cannot be approved until you fix the errors below.")
 _WORDS_NOT_SAVED_MESSAGE = message(
-    "Your edits are saved. Answers and wishes are not: they count only if you ask for a revision now."
+    "Your edits are saved. Answers and feedback are not: they count only if you ask for a revision now."
 )
-_PLAN_ANEW_FEEDBACK = "The last proposal only follows the outline. Read the code, and plan the work properly."
+_PLAN_ANEW_FEEDBACK = "The last draft only follows the outline. Read the code, and plan the work properly."
 
 
 class _Refused(UserMistake):
@@ -86,11 +93,13 @@ class _Submission:
     typed: TypedInput
 
 
-_Button = Callable[[_Submission], Awaitable[str | FormPage]]
+type _Outcome = str | FormNotice | FormPage
+"""The path or the page that follows a button."""
+_Button = Callable[[_Submission], Awaitable[_Outcome]]
 
 
-async def _handle_form(press: _Button, viewer: Viewer, request: Request) -> str | FormPage:
-    """Check the viewer's rights and run a button. Return the path to go to, or the page with the problems."""
+async def _handle_form(press: _Button, viewer: Viewer, request: Request) -> _Outcome:
+    """Check the viewer's access and run a button. Return the path to go to, or the page with the problems."""
     assert viewer.user is not None
     name = DraftId(request.form.get("draft", ""))
     shown = TextId(request.form.get("version", ""))
@@ -137,30 +146,41 @@ async def _show_form_again(
     return FormPage(DRAFT_PAGE.template, DRAFT_PAGE.title, page, 200)
 
 
-async def _save_draft(form: _Submission) -> str | FormPage:
+async def _save_draft(form: _Submission) -> _Outcome:
     await save_edited_commands(form.viewer, form.request)
     return await _save_edited_issues(form)
 
 
-async def _save_edited_issues(form: _Submission) -> str | FormPage:
+async def _save_edited_issues(form: _Submission) -> _Outcome:
     """Save the edits. What is typed or chosen, and is no part of the draft, stays in the form."""
     await _store_edits(form)
     typed = form.typed
     preselected = await get_together_choice(form.viewer, form.draft.item)
+    has_problems = await _has_saved_problems(form)
     if not typed.words_for_planner and typed.together in (None, preselected):
-        return f"/drafts/{form.name}"
+        path = f"/drafts/{form.name}"
+        return FormNotice(_SAVED_WITH_PROBLEMS_MESSAGE, path) if has_problems else path
     page = await _show_form_again(form.name, form.viewer, form.request, typed, ())
-    return replace(page, confirmation=_WORDS_NOT_SAVED_MESSAGE if typed.words_for_planner else SAVED_MESSAGE)
+    saved = _SAVED_WITH_PROBLEMS_MESSAGE if has_problems else SAVED_MESSAGE
+    return replace(page, confirmation=_WORDS_NOT_SAVED_MESSAGE if typed.words_for_planner else saved)
 
 
-async def _change_commands(form: _Submission) -> str | FormPage:
+async def _has_saved_problems(form: _Submission) -> bool:
+    state = form.request.parts.state
+    draft = OPEN_DRAFTS.of(state).get(form.name)
+    if draft is None or draft.purpose is not DraftPurpose.SPLIT:
+        return False
+    return bool(await run_in_thread(list_saved_problems, draft, state, narrow_to_readers(form.viewer, draft.item)))
+
+
+async def _change_commands(form: _Submission) -> _Outcome:
     """Do what a button beside the test commands says, and save the edits."""
     await handle_command_buttons(form.viewer, form.request)
     outcome = await _save_edited_issues(form)
     return f"{outcome}#preflight" if isinstance(outcome, str) else outcome
 
 
-async def _adopt_and_save(form: _Submission) -> str | FormPage:
+async def _adopt_and_save(form: _Submission) -> _Outcome:
     """Let ecos keep GitHub up to date, and save the edits."""
     await handle_adoption(form.viewer, form.request)
     return await _save_draft(form)
@@ -171,7 +191,7 @@ async def _approve_draft(form: _Submission) -> str:
     if form.typed.words_for_planner:
         raise UserMistake(
             message(
-                "The planner has not seen your answers or wishes. "
+                "The planner has not seen your answers or feedback. "
                 "Ask for a revision, or empty those fields and approve."
             )
         )
@@ -226,7 +246,7 @@ async def _revise_draft(form: _Submission) -> str:
         raise UserMistake(message("Answer a question, or say what the planner should change."))
     if len(words) > MAX_PLAN_FEEDBACK_LENGTH:
         raise UserMistake(
-            message("Shorten your answers and wishes: with their questions, they may have 6,000 characters.")
+            message("Shorten your answers and feedback: with their questions, they may have 6,000 characters.")
         )
     if "<!--" in words:  # The planner would not get what follows.
         raise UserMistake(_HIDDEN_TEXT_MESSAGE)
@@ -247,7 +267,7 @@ async def _require_editable(form: _Submission) -> str:
         raise UserMistake(NOT_OPEN_MESSAGE)
     if find_revision(form.name, form.request.parts.state):
         raise UserMistake(
-            message("A revision is being written, and would not have these changes. Make them in the new proposal.")
+            message("A revision is being written, and would not have these changes. Make them in the new draft.")
         )
     return text
 
@@ -273,7 +293,7 @@ async def _store_edits(form: _Submission) -> TextId:
     if form.draft.body != form.shown:
         raise PageOutdated
     if find_placement_flaw(text, COMMENT_PADDING):
-        raise UserMistake(message("The proposal would not fit into one comment on GitHub. Shorten some texts."))
+        raise UserMistake(message("The draft would not fit into one comment on GitHub. Shorten some texts."))
     if find_text_flaw(text):
         raise UserMistake(_HIDDEN_TEXT_MESSAGE)
     return await wait_for(_write_on_github(form, text), DECISION_TIMEOUT_SECONDS)
@@ -286,13 +306,13 @@ def _check_fields(changes: DraftFields) -> Iterator[Problem]:
         if field == "title" and not value and key != comment.PLAN_KEY:
             yield Problem(message("It needs a title. To leave an issue out, untick it."), key)
         elif field == "passages" and not comment.are_passages_readable(value):
-            yield Problem(message("Write its passages as line numbers, such as `3-10, 14`."), key)
+            yield Problem(message("Give the plan’s lines as numbers, such as `3-10, 14`."), key)
         elif find_text_flaw(value) is MistakeKind.DRAFT_HIDES:
             yield Problem(_HIDDEN_TEXT_MESSAGE, key)
 
 
 async def _write_on_github(form: _Submission, words: str) -> TextId:
-    """Have ``words`` written into the proposal's comment, wait until they are the draft's, and return their version."""
+    """Have ``words`` written into the draft's comment, wait until they are the draft's, and return their version."""
     parts = form.request.parts
     plan = form.draft.item
     text = parts.calls.build_text(words, plan)
@@ -311,8 +331,7 @@ async def _write_on_github(form: _Submission, words: str) -> TextId:
     if any(isinstance(outcome, str) for outcome in parts.calls.list_outcomes(cause)):
         raise UserMistake(
             message(
-                "GitHub refused the edit. "
-                "Check that the proposal’s comment still exists, and that ecos may write there."
+                "GitHub refused the edit. Check that the draft’s comment still exists, and that ecos may write there."
             )
         )
     raise UserMistake(

@@ -11,7 +11,7 @@ from functools import partial
 
 from bot.basics.vocabulary import DraftId, IssueId, Language, TextId
 from bot.dashboard.drafts.editor import Editor, Problem, build_editor, describe_mistakes
-from bot.dashboard.drafts.ended import NOT_OPEN_MESSAGE, build_ended_page
+from bot.dashboard.drafts.ended import NOT_OPEN_MESSAGE, build_approved_page, build_ended_page
 from bot.dashboard.drafts.typed_input import TypedInput
 from bot.dashboard.markdown import render_markdown
 from bot.dashboard.page import BotParts, NotFoundWithPage, Page, Request, Viewer, format_iso_time
@@ -94,7 +94,8 @@ async def _show_draft(viewer: Viewer, request: Request) -> DraftPage:
     name = DraftId(request.path["draft"])
     page = await describe_draft(name, viewer, request.parts, TypedInput())
     if page is None:
-        raise NotFoundWithPage(NOT_OPEN_MESSAGE, await build_ended_page(name, viewer, request.parts, TypedInput()))
+        ended = build_approved_page(name, viewer) or await build_ended_page(name, viewer, request.parts, TypedInput())
+        raise NotFoundWithPage(NOT_OPEN_MESSAGE, ended)
     return page
 
 
@@ -160,18 +161,18 @@ async def describe_draft(
         preflight=await describe_preflight(viewer, draft.item, parts, offers_adoption=offers_adoption),
         waits=await run_in_thread(describe_proposed_waits, text, draft.item, viewer.audience),
         offers_adoption=offers_adoption,
-        problems=problems or await run_in_thread(_list_problems, draft, parts.state, readers),
+        problems=problems or await run_in_thread(list_saved_problems, draft, parts.state, readers),
         revision=find_revision(name, parts.state),
     )
 
 
-def _list_problems(draft: Draft, state: State, readers: Audience) -> list[Problem]:
+def list_saved_problems(draft: Draft, state: State, readers: Audience) -> list[Problem]:
     """List why the saved version of a split could not be approved."""
     if is_split_stale(draft, state):
         return [
             Problem(
                 message(
-                    "The plan has changed since this proposal was made, so it cannot be approved. "
+                    "The plan has changed since this draft was made, so it cannot be approved. "
                     "Reject it, and split the plan again."
                 )
             )
@@ -218,6 +219,6 @@ def _add_saved_split(page: DraftPage, text: str, github_url: str) -> DraftPage:
 
 
 DRAFT_PAGE = Page(
-    "/drafts/{draft}", message("Proposal"), "draft.html", _show_draft, live_while=lambda page: page.writing is not None
+    "/drafts/{draft}", message("Draft"), "draft.html", _show_draft, live_while=lambda page: page.writing is not None
 )
 PAGES = (DRAFT_PAGE,)

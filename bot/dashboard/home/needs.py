@@ -11,8 +11,7 @@ from bot.dashboard.page import BotParts, Viewer, format_iso_time
 from bot.dashboard.plan import PlanPresenter
 from bot.dashboard.questions import describe_open_question
 from bot.dashboard.runs.pages import build_run_rows, list_paused_profiles
-from bot.dashboard.signals import DraftRow, build_draft_row, build_entry_row, offer_controls
-from bot.dashboard.submitting import find_item_by_path
+from bot.dashboard.signals import DraftRow, build_draft_row, build_entry_row, find_named_item, offer_controls
 from bot.features.oversight.awareness.needs import Entry, NeedKind, collect_needs, is_stopped
 from bot.features.oversight.awareness.next_step.finder import StepFinder
 from bot.features.oversight.awareness.next_step.step import StepKind
@@ -20,7 +19,6 @@ from bot.features.oversight.awareness.next_step.wording import StepDescription, 
 from bot.features.oversight.awareness.ranking import list_need_signals
 from bot.features.oversight.awareness.reviews import count_doubtful_issues
 from bot.features.oversight.awareness.signal import AwarenessRuleId
-from bot.features.oversight.review.data import NamedItem
 from bot.features.oversight.review.issue_review import name_item
 from bot.features.pulls.merging.texts import describe_stage
 from bot.orchestrator.say.audience import Audience
@@ -131,10 +129,6 @@ async def add_viewer_actions(found: FoundNeeds, viewer: Viewer, parts: BotParts)
             plans=[await _offer_step(row, viewer) for row in found.reviews.plans],
         ),
     )
-
-
-def find_named_item(item: NamedItem, viewer: Viewer) -> IssueId:
-    return find_item_by_path(viewer, f"{item.repository}/{item.number}")
 
 
 async def _offer_approval(row: DraftRow, viewer: Viewer) -> DraftRow:

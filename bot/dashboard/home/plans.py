@@ -5,13 +5,13 @@ from dataclasses import dataclass
 
 from bot.basics.vocabulary import IssueId
 from bot.dashboard.forecast import forecast_completion
-from bot.dashboard.home.needs import find_named_item, find_open_pulls, list_pulls_to_review
+from bot.dashboard.home.needs import find_open_pulls, list_pulls_to_review
 from bot.dashboard.home.rows import PlanRisk, PlanRow, PlanToReview
 from bot.dashboard.page import Viewer
 from bot.dashboard.plan import PlanPresenter
 from bot.dashboard.plan_rows import SummaryRow
 from bot.dashboard.plan_stage import remove_forbidden_step
-from bot.dashboard.signals import build_draft_rows
+from bot.dashboard.signals import build_draft_rows, find_named_item
 from bot.features.oversight.awareness.needs import Entry
 from bot.features.oversight.awareness.next_step.finder import StepFinder
 from bot.features.oversight.awareness.next_step.plan_stage import describe_plan_stage

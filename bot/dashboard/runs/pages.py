@@ -216,6 +216,7 @@ def _build_profile_row(viewer: Viewer, parts: BotParts, agent: Agent, *, is_owne
         today=today if is_owner or viewer.operator else None,
         may_pause=may_pause and pause is None,
         may_resume=is_owner and pause is not None and pause == account.pause,
+        may_raise_limit=is_owner and budget.exhausted_daily_limit is not None,
     )
 
 

@@ -111,3 +111,4 @@ class ProfileRow:
     """Only operators and the profile's user get it."""
     may_pause: bool
     may_resume: bool
+    may_raise_limit: bool

@@ -36,14 +36,15 @@ class StartButtons(TypedDict):
     together: bool | None
     """See :func:`get_together_choice`."""
     splitting: bool
-    """Whether a proposal is being written."""
+    """Whether a draft is being written."""
     progress: DraftProgress | None
     proposal: str | None
-    """The URL of a proposal that waits."""
+    """The URL of a draft that waits."""
+    may_approve: bool
 
 
 async def may_start_agents(viewer: Viewer, repo: RepoId) -> bool:
-    """Tell whether the viewer may press Run in ``repo``, which needs an operator with triage rights.
+    """Tell whether the viewer may press Run in ``repo``, which needs an operator with triage access.
 
     Run starts programs on the operator's machine, so no role on GitHub is enough by itself.
     """
@@ -51,7 +52,7 @@ async def may_start_agents(viewer: Viewer, repo: RepoId) -> bool:
 
 
 async def get_together_choice(viewer: Viewer, item: IssueId) -> bool | None:
-    """Tell whether "Together" is preselected for ``item``. Return None if the viewer has nothing to choose."""
+    """Tell whether a shared run is preselected for ``item``. Return None if the viewer has nothing to choose."""
     if await may_start_agents(viewer, item.repo):
         return preselect_together(item, viewer.audience.work)
     return None
@@ -59,7 +60,7 @@ async def get_together_choice(viewer: Viewer, item: IssueId) -> bool | None:
 
 async def act_as_operator(parts: BotParts) -> Caller:
     """Return a caller with the rights of the operator's terminal. It sees everything, so check the viewer's
-    rights first.
+    access first.
     """
     return await build_caller(OPERATOR_GRANT, parts.get_shared(_build_access), parts.calls.ports)
 
@@ -88,6 +89,7 @@ async def offer_buttons(viewer: Viewer, item: IssueId, *, has_work_to_run: bool)
         "splitting": is_splitting,
         "progress": compute_draft_progress(unwritten[0]) if unwritten else None,
         "proposal": f"/drafts/{proposed[0]}" if proposed else None,
+        "may_approve": may_write,
     }
 
 
@@ -108,7 +110,7 @@ async def record_together_choice(plan: IssueId, viewer: Viewer, parts: BotParts,
         # The refusal names that plan, which the viewer may not see.
         raise UserMistake(
             message(
-                "Some of its issues already run together with another plan. "
+                "Some of its issues already share pull requests with another plan. "
                 "End that first, with ecos run PLAN --no-together."
             )
         ) from None

@@ -67,7 +67,7 @@ def find_first_steps(viewer: Viewer) -> Candidates:
     """Find the checklists to offer, and in a new installation also the plans to split and the issues that are ready.
 
     An installation is new until an agent has worked, or a plan has issues. The result does not depend on the
-    viewer's rights.
+    viewer's access.
     """
     work = viewer.audience.work
     state = work.state

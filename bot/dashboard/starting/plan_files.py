@@ -15,7 +15,7 @@ from bot.features.upkeep.plan_finder.report import PlanFileLink, describe_plan_f
 
 PLAN_FILES_ROUTE = "/plan-files"
 SPLIT_REFUSAL_TEXTS = {
-    FileRefusalReason.NO_RIGHT: message("To split a file, you need write rights in its repository."),
+    FileRefusalReason.NO_RIGHT: message("To split a file, you need write access in its repository."),
     FileRefusalReason.NOT_FOUND: message("ecos cannot find this file any more. Go back and reload the list."),
     FileRefusalReason.TOO_LARGE: message("This file is larger than 1 MB. Divide it into several plans."),
     FileRefusalReason.NO_TEXT: message("This file is no text that ecos can read. Save it as UTF-8, and push it again."),
@@ -27,7 +27,7 @@ SPLIT_REFUSAL_TEXTS = {
         "This plan has no open work: all its tasks are done or dropped. Add a task, or untick one."
     ),
     FileRefusalReason.TOO_MANY_ISSUES: message(
-        "This plan would give more issues than one proposal can have. Group its tasks under headings, or divide it."
+        "This plan would give more issues than one draft can have. Group its tasks under headings, or divide it."
     ),
     FileRefusalReason.NEEDS_MODEL: message(
         "This file lists no tasks, and a plan in prose needs a language model. "
@@ -51,11 +51,11 @@ SPLIT_REFUSAL_TEXTS = {
 _SANDBOX_REFUSAL_TEXTS = {
     FileRefusalReason.NEEDS_MODEL: message(
         "This file lists no tasks, and a plan in prose needs a language model. "
-        "Set ECOS_LLM before you start the practice, or write the tasks as a checklist."
+        "Set ECOS_LLM before you start the sandbox, or write the tasks as a checklist."
     ),
     FileRefusalReason.NOT_SEARCHED: message("No runner could search the repositories. Name them below."),
 }
-"""What a practice says in place of the refusals whose commands would reach the real installation."""
+"""What the sandbox says in place of the refusals whose commands would reach the real installation."""
 
 
 class PlanFileRow(PlanFileLink):
@@ -65,7 +65,7 @@ class PlanFileRow(PlanFileLink):
 
 
 def adapt_refusal_to_sandbox(text: str, reason: FileRefusalReason, viewer: Viewer) -> str:
-    """Return ``text``, or the words for ``reason`` that a practice has in its place."""
+    """Return ``text``, or the words for ``reason`` that the sandbox has in its place."""
     return _SANDBOX_REFUSAL_TEXTS.get(reason, text) if viewer.audience.state.is_practice else text
 
 

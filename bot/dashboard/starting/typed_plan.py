@@ -37,7 +37,7 @@ _NOT_WRITTEN_TEXT = message(
     "The issue could not be written. Check that the repository has issues turned on, and try again."
 )
 _REFUSAL_TEXTS = {
-    FileRefusalReason.NO_RIGHT: message("You need write rights in the repository of the issue:"),
+    FileRefusalReason.NO_RIGHT: message("You need write access in the repository of the issue:"),
     FileRefusalReason.NO_TEXT: message("Say what you want in a few words, or paste a plan."),
     FileRefusalReason.TOO_LARGE: message(
         "A sentence can have 4,000 characters, and a plan of several lines 100,000. Shorten this text."
@@ -93,7 +93,7 @@ async def may_type_plan(viewer: Viewer) -> bool:
 
 
 async def handle_typed_plan(viewer: Viewer, request: Request) -> str | FormPage:
-    """Show what the typed text would become, or have it split and return the path of its proposal."""
+    """Show what the typed text would become, or have it split and return the path of its draft."""
     names = split_repository_names(request.form.get("repositories", ""))
     is_plan = "no_plan" not in request.form or request.form.get("do") == "plan"
     typed = TypedPlan(request.form.get("text", ""), names, is_plan=is_plan)
@@ -127,7 +127,7 @@ async def _preview_or_split(viewer: Viewer, request: Request, typed: TypedPlan) 
     file, preview = await prepare_typed_plan(calls, typed, viewer.sees, is_operator=viewer.operates)
     home = preview.repositories[0]
     if not (await viewer.role(file.target)).is_at_least(REQUIRED_PERMISSION):
-        raise FileRefused("", FileRefusalReason.NO_RIGHT, "that needs write rights", home)
+        raise FileRefused("", FileRefusalReason.NO_RIGHT, "that needs write access", home)
     if not file.is_plan:
         return await _check_or_start(viewer, request, typed, file, preview)
     if request.form.get("shown") != hash_text(preview.terms):

@@ -18,10 +18,24 @@ const callbacks = {
   beforeNodeMorphed: (node) => !edited.has(node),
   beforeAttributeUpdated: (name) => name !== "open" && name !== "style", // only scripts set a style, as for zoom
 };
+
+// A field goes with its row, as when a question is answered elsewhere. Its text is then shown above the page.
+function keepOrphanedText(fields) {
+  const texts = fields.filter((field) => !field.isConnected && field.value.trim()).map((field) => field.value);
+  const notice = document.getElementById("orphaned");
+  if (!texts.length || !notice) return;
+  const box = notice.querySelector("textarea");
+  box.value = [box.value, ...texts].filter(Boolean).join("\n\n");
+  notice.hidden = false;
+  notice.scrollIntoView({ block: "nearest" });
+}
+
 htmx.defineExtension("morph", {
   handleSwap(style, target, fragment) {
     const focused = document.activeElement; // some browsers drop the focus of a row that moves
+    const typedIn = [...target.querySelectorAll("textarea")].filter((field) => edited.has(field));
     const nodes = Idiomorph.morph(target, fragment.firstElementChild, { callbacks });
+    keepOrphanedText(typedIn);
     if (focused !== document.activeElement) focused?.focus({ preventScroll: true });
     return nodes;
   },

@@ -37,7 +37,7 @@ def test_requested_repair_of_a_joint_run_is_listed_with_its_command_until_it_beg
     assert command in describe_entry(entry, view(harness), language=Language.FRENCH)
     page = Visitor(harness, "anna").html("/")
     assert "Repair waits" in page
-    assert "To hide this" not in page.partition('id="obstacles"')[2].partition("</li>")[0]
+    assert "/actions/silence" not in page.partition('id="obstacles"')[2].partition("</li>")[0]
 
     harness.job()
     assert list_waiting_repairs(harness) == []
