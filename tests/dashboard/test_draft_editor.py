@@ -157,7 +157,7 @@ def test_operators_saved_edit_can_be_approved_on_github_at_once():
         ("N1.body", "</textarea><script>a</script>", "It has HTML"),
         pytest.param("N1.body", "é" * 70_000, "would not fit", id="huge"),
         ("N1.needs", "N9", "neither a key"),
-        ("N1.passages", "all", "as line numbers"),
+        ("N1.passages", "all", "as numbers"),
     ],
 )
 def test_refused_approval_says_why_and_keeps_all_fields(name, value, advice):
@@ -195,7 +195,7 @@ def test_revision_gives_the_planner_answers_and_edits_and_leads_to_the_new_propo
     form = DraftForm(anna, site.page())
     typed = {"answer-1": "By mail", "wish": "Shorter --agent other", "N1.title": "Measure it"}
     assert "has not seen your answers" in form.press("approve", typed).text
-    assert "Answers and wishes are not" in form.press("save-draft").text
+    assert "Answers and feedback are not" in form.press("save-draft").text
     site.answer = replace(site.answer, proposal=SplitDraft((replace(FIRST, title="Revised"),), ()))
 
     new_path = form.press("revise").headers["location"]
@@ -344,3 +344,25 @@ def test_warning_of_ecos_precedes_the_models_mark_and_the_author_is_named_withou
 
     facts = ("could see neither the code", "Draft model", "Written by", "agents will take it as their task")
     assert sorted(facts, key=text.index) == [*facts]
+
+
+def test_page_of_an_approved_draft_says_so_and_leads_to_the_plan() -> None:
+    site = build_site_with_split()
+    anna, path = Visitor(site, "anna"), site.page()
+    plan = DraftForm(anna, path).press("approve").headers["location"]
+    anna.html(plan)  # That page takes the confirmation.
+
+    page = anna.html(path)
+
+    assert "is approved" in page
+    assert f'href="{plan}"' in page
+    assert anna.get("/drafts/0123456789").status_code == 404
+
+
+def test_saving_says_that_errors_still_forbid_the_approval() -> None:
+    site = build_site_with_split()
+    anna, path = Visitor(site, "anna"), site.page()
+
+    DraftForm(anna, path).press("save-draft", {"N1.needs": "N9"})
+
+    assert "Saved, but" in anna.html(path)

@@ -77,7 +77,7 @@ def test_saved_answer_is_confirmed_once_and_error_pages_link_back() -> None:
     harness.call("ada", tools.Ask(CHORE, "Which?", harness.call("ada", tools.Claim(CHORE))["token"]))
     anna = Visitor(harness, "anna")
     home = anna.html("/")
-    assert "ada asks: Which?" in strip_html_tags(home)
+    assert "“ada” asks: Which?" in strip_html_tags(home)
     form = parse_form_fields(home, "/actions/answer") | {"csrf": anna.csrf, "text": " "}
     refused = anna.send("POST", "/actions/answer", data=form, headers={"referer": f"{URL}/runs"})
     assert 'href="/runs">Go back' in refused.text

@@ -109,7 +109,7 @@ def test_home_page_lists_a_manual_step_among_the_needs() -> None:
     visitor = Visitor(harness)
 
     assert names(visitor.json("/")["obstacles"]["rows"]) == ["WAZAA#31"]
-    assert "For a person" in visitor.html("/")
+    assert "Manual task" in visitor.html("/")
 
 
 def test_plan_without_startable_work_is_listed_as_stuck() -> None:

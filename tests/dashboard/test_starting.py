@@ -192,7 +192,7 @@ def test_issue_filed_with_a_personal_token_is_shown_as_opened_by_ecos():
 def test_run_button_on_a_plan_offers_one_pull_request_per_repository():
     harness = RunHarness(policy=STRICT)
     anna, page = Visitor(harness, "anna"), path_of(harness.plan)
-    assert "Together: one for each repository" in anna.html(page)
+    assert "per repository" in anna.html(page)
     assert 'name="together"' not in anna.html(path_of(harness.issue))
     press(anna, page, "run", together="yes")
     assert harness.job().joint

@@ -71,7 +71,7 @@ def test_box_writes_nothing_without_rights_or_in_a_repository_that_was_not_shown
     public = preview(anna, text="add dark mode", repositories="WAZAA")
 
     assert "will become public" in anna.post(ROUTE, **private | {"repositories": "WAZAA"}).text
-    assert "need write rights" in rita.post(ROUTE, **public).text
+    assert "need write access" in rita.post(ROUTE, **public).text
     hidden = rita.post(ROUTE, **private).text
     missing = rita.post(ROUTE, **private | {"repositories": "nowhere"}).text
     assert hidden.replace("vault", "nowhere") == missing
@@ -136,7 +136,7 @@ def test_only_an_operator_with_write_rights_starts_an_agent_and_only_on_what_was
 
     assert "without planning" not in Visitor(harness, "anna", ritas).html("/")
     assert "Only the person who runs ecos" in Visitor(harness, "anna", ritas).post(ROUTE, **form).text
-    assert "need write rights" in Visitor(harness, "rita", ritas).post(ROUTE, **form).text
+    assert "need write access" in Visitor(harness, "rita", ritas).post(ROUTE, **form).text
     assert "Each repository gets an issue" in anna.post(ROUTE, **form | {"repositories": "WAZAA, Vault"}).text
     for unseen in ({"text": "drop all in WAZAA"}, {"do": ""}, preview(anna, text=form["text"])):
         assert "Start the agent" in anna.post(ROUTE, **form | unseen).text

@@ -108,7 +108,7 @@ def test_demo_opens_on_a_split_that_waits_for_approval(beside: Beside) -> None:
         visitor.press("Runs")
 
     assert proposal.count('class="proposed editable"') == 3
-    assert 'value="yes" selected>Together' in proposal
+    assert 'value="yes" selected>One pull request per repository' in proposal
     assert ">Approve</button>" in proposal
     assert visitor.find("//b[. = 'scripted']")
     assert "ecos run" not in visitor.text

@@ -27,7 +27,7 @@ def test_urls_printed_by_the_demo_show_a_working_rollup_gate_draft_and_dashboard
         assert "19 of 28 done" in roll_up
         assert set(re.findall(r"claimed by <code>(\w+)", roll_up)) == {"wazaa", "fluence", "kiva"}
         assert shown.visitor.get(dashboard).text.count("likely by") == 5
-        assert "devtools asks:" in shown.visitor.get(dashboard).text
+        assert "“devtools” asks:" in shown.visitor.get(dashboard).text
 
         pull, checks = shown.opened(gate)
         merge = {"as": "gerivdb", "do": "merge"}

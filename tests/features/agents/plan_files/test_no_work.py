@@ -101,5 +101,5 @@ def test_preview_and_limit_count_a_manual_step_as_an_issue_of_its_own():
     phase = "## Phase {0}\n\n- [ ] Vault: Store card {0}\n- [ ] Sign contract {0} (manual)\n\n"
     many = "".join(map(phase.format, range(1, MAX_PROPOSED_ISSUES // 2 + 2)))
 
-    assert "more issues than one proposal" in anna.post(TYPED_PLAN_ROUTE, text=f"# Cards in Vault\n\n{many}").text
+    assert "more issues than one" in anna.post(TYPED_PLAN_ROUTE, text=f"# Cards in Vault\n\n{many}").text
     assert "becomes one issue" in anna.post(TYPED_PLAN_ROUTE, text=SENTENCE).text

@@ -64,7 +64,7 @@ def test_kept_pin_needs_the_person_after_its_plan_is_closed():
 
     assert "FLUENCE still has the old `sums`" in read_lines(view(desk))[0]
     assert "l’ancienne version de `sums`" in read_lines(view(desk), Language.FRENCH)[0]
-    assert "Old library" in Visitor(desk, "anna").html("/")
+    assert "Old pin" in Visitor(desk, "anna").html("/")
 
 
 def test_kept_pin_of_a_rejected_pull_request_needs_nobody():

@@ -90,13 +90,13 @@ def test_issues_without_a_runner_are_one_need_until_a_runner_for_them_connects()
         text = describe_entry(entry, view(harness), language=language)
         assert all(words in text for words in ("`ecos up --agent PROFILE`", *harness.issues))
     anna = Visitor(harness, "anna")
-    assert "Stands still" in anna.html("/")
+    assert "Stalled" in anna.html("/")
     assert not harness.listing().can_go_on
 
     harness.connect_runner(plan=None, issue=CHORE)
     assert TurnCause.NO_RUNNER in list_causes(harness)
     harness.connect_runner()
-    assert "Stands still" not in anna.html("/")
+    assert "Stalled" not in anna.html("/")
     assert harness.listing().can_go_on
 
 

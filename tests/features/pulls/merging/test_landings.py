@@ -84,7 +84,7 @@ def test_red_main_and_half_merged_plan_need_the_person_until_they_are_mended():
     for page in ("/", locate("masters", desk)):
         shown = Visitor(desk, "anna").html(page)
         assert "Red after a merge" in shown
-        assert "Half merged" in shown
+        assert "Merge stopped" in shown
     review = Visitor(desk, "anna").html(locate("review", desk))
     assert "turned the base branch red" in review
     assert commit in review.partition("What Merge will do")[0]
