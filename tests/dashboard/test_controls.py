@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Callable
+from copy import replace
 from dataclasses import dataclass
 
 import pytest
@@ -15,10 +16,11 @@ from bot.features.oversight.awareness.next_step.finder import StepFinder
 from bot.features.oversight.awareness.next_step.step import MergeProspect, NextStep, StepKind
 from bot.lab.sandbox import acts
 from bot.record.clients import AgentAttemptEnding
+from bot.record.policy import AgentRules
 from bot.runner_api import agent_tools as tools
 from tests.dashboard.visitor import URL, Visitor, parse_form_fields
 from tests.features.agents.claims.harness import AgentHarness
-from tests.features.agents.runs.run_harness import CHORE, PROFILE, WAZAA, RunHarness
+from tests.features.agents.runs.run_harness import CHORE, POLICY, PROFILE, WAZAA, RunHarness
 
 pytestmark = pytest.mark.slow
 
@@ -173,9 +175,8 @@ def test_next_step_has_its_button_only_for_a_viewer_with_access(
 
 
 def test_issue_that_agents_gave_up_is_released_by_its_button_which_returns_to_the_list() -> None:
-    harness = AgentHarness()
-    for _ in range(3):
-        harness.call("ada", tools.Release(CHORE, harness.call("ada", tools.Claim(CHORE))["token"]))
+    harness = AgentHarness(replace(POLICY, agent_rules=AgentRules(max_releases=1)))
+    harness.call("ada", tools.Release(CHORE, harness.call("ada", tools.Claim(CHORE))["token"], "Too hard"))
     anna = Visitor(harness, OWNER)
     assert_control(Case("/actions/release"), read_needs(harness, OWNER), read_needs(harness, READER))
 

@@ -54,8 +54,8 @@ def test_french_home_page_lists_questions_reviews_drafts_and_dropped_dependencie
     assert names(page["dropped"]["rows"]) == ["WAZAA#33"]
     assert f'"/drafts/{page["drafts"]["rows"][0]["draft"]}"' in Visitor(harness, "anna").html("/")
     assert "Tabs or &lt;spaces&gt;?" in html
-    assert "WAZAA#33 attend WAZAA#34" in html
-    assert "WAZAA#33 waits for WAZAA#34" in page["dropped"]["rows"][0]["text"]
+    assert re.search("WAZAA#34.*abandonné", html)
+    assert re.search("WAZAA#34.*dropped", page["dropped"]["rows"][0]["text"])
 
     monkeypatch.setattr(needs, "MAX_ROWS_PER_GROUP", 1)
     harness.comment_and_settle("anna", "WAZAA#31", "Spaces.")
