@@ -32,12 +32,12 @@ ENDLESS_WORK = "import os, time\nif 'ECOS_CLAIM' in os.environ:\n    time.sleep(
 COMMIT = "git -c user.name=Noor -c user.email=noor@example.org commit -q"
 
 
-def approve_sentence(client, printed: str, sentence: str) -> TextBrowser:
+def approve_sentence(client, printed: str, sentence: str, **edits: str) -> TextBrowser:
     visitor = TextBrowser(client)
     visitor.open(re.search(r"Dashboard: (\S+)", printed)[1])
     visitor.press("Plan it", text=sentence)
     visitor.press("Propose issues", text=sentence)
-    visitor.press("Approve")
+    visitor.press("Approve", **edits)
     return visitor
 
 
@@ -76,6 +76,23 @@ def test_practice_mends_a_remark_moves_the_pin_and_leaves_nothing(client, termin
 
     assert [*(tmp_path / "home").iterdir(), *(tmp_path / "tmp").iterdir()] == []
     assert {path.stem for path in (tmp_path / "state/ecos").iterdir()} == {"demos"}
+
+
+@pytest.mark.long
+def test_tutorial_is_merged_with_one_issue_reworded_and_another_unticked(client, terminal, tmp_path):
+    output = tmp_path / "up.txt"
+    line = f"{shlex.join(get_fork_client_command())} sandbox --up --port 0"
+    with terminal.run_in_background(line, output) as sandbox:
+        printed = wait_for_output("ecos runs until", output, sandbox)
+        edits = {"N1.title": "Record what we pick", "N2.ticked": ""}
+        visitor = approve_sentence(client, printed, re.search("dashboard's box: (.+)", printed)[1], **edits)
+        visitor.wait_for_text("grams or kilograms")
+        visitor.press("Answer", after="grams or kilograms", text="Kilograms.")
+        visitor.wait_for_text("2 of 2 ready for review")
+        visitor.press("Review the plan")
+        visitor.wait_for_text("Record what we pick")
+        visitor.wait_for_text("test_harvests.py")
+        merge_plan(visitor)
 
 
 @pytest.mark.long
