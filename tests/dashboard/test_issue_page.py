@@ -93,6 +93,22 @@ def test_typed_link_and_its_removal_can_each_be_undone(
 
 
 @pytest.mark.slow
+def test_undo_puts_an_unlinked_task_back_into_its_plan(harness: AgentHarness) -> None:
+    harness.edit_body("anna", "WAZAA#29", "## Tasks\n\n- [ ] #31")
+    harness.settle()
+    anna = Visitor(harness, "anna")
+    plan_page = "/masters/gerivdb/WAZAA/29"
+    summary = anna.json(plan_page)["summary"]
+
+    notice = press(anna, anna.html(PAGE), "unlink")
+    assert not anna.json(PAGE)["plans"]
+    press(anna, notice, "link")
+
+    assert anna.json(PAGE)["plans"]
+    assert anna.json(plan_page)["summary"]["total"] == summary["total"]
+
+
+@pytest.mark.slow
 def test_mention_by_a_reader_is_offered_only_to_those_who_can_confirm_it(harness: AgentHarness) -> None:
     harness.comment_and_settle("rita", ISSUE, f"Depends on gerivdb/{BLOCKER}")
     tom = Visitor(harness, "tom")

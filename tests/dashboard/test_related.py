@@ -93,6 +93,19 @@ def test_button_beside_the_likely_plan_adds_the_issue_to_it(harness: AgentHarnes
     assert (issue, "part-of", "WAZAA#29") in harness.list_links()
 
 
+def test_two_shared_words_make_no_likely_plan_even_for_an_issue_of_the_same_sitting(
+    harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("bot.dashboard.issue.similar.list_suggesting_plans", lambda *_: [])
+    tasks = "- [ ] Export invoices as spreadsheets\n- [ ] Mail reminders to late customers\n- [ ] Round the taxes"
+    plan = harness.create_issue("anna", "DevTools", "Billing", tasks)
+    harness.comment_and_settle("anna", plan, "/ecos track")
+    issue = harness.create_issue("anna", "DevTools", "The printer jams", "It ate a mail, a reminder and my tie.")
+    harness.settle()
+
+    assert Visitor(harness, "anna").json(f"/issues/gerivdb/{issue.replace('#', '/')}")["likely_plans"] == []
+
+
 def test_operator_signed_in_by_key_can_accept_a_link_suggestion(harness: AgentHarness) -> None:
     assert sign_in_with_key(harness).post(FORM, item=ITEM, pair=PAIR, verdict="duplicate").status_code == 303
     assert ("FLUENCE#21", "duplicates", "ECOYSTEM#237") in harness.list_links()

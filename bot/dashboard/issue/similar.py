@@ -29,6 +29,8 @@ MAX_CACHED_VIEWS = 4
 """For how many sets of visible repositories the terms of items are kept."""
 MIN_SHOWN_RESEMBLANCE = 3 * MIN_RESEMBLANCE
 """The least resemblance of a likely plan. With less, two shared words suffice for issues of the same sitting."""
+MIN_SHOWN_SIMILARITY = 0.2
+"""The least score of a similar item. Below it, most items share one word by chance."""
 
 
 class SimilarRow(TypedDict):
@@ -78,7 +80,7 @@ async def describe_similar_items(item: IssueId, found: Found, viewer: Viewer) ->
     return [
         await _describe_similar_item(item, other, score, viewer)
         for other, score in found.similar
-        if other in viewer.audience.state.items and other not in plans
+        if score >= MIN_SHOWN_SIMILARITY and other in viewer.audience.state.items and other not in plans
     ]
 
 
