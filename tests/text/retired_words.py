@@ -59,6 +59,7 @@ OTHER_MEANINGS = (
     "bot/cluster/",
     "bot/consensus/",
     "bot/lab/simulation/",
+    "bot/lab/sandbox/endpoints/",  # These answer in the words of GitHub's API.
     "bot/text/",
     "docs/dev/",
     "docs/upgrading.md",
