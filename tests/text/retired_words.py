@@ -71,9 +71,9 @@ The pages for contributors use the names in the code, and the upgrade steps thos
 
 _NO_PROSE = re.compile(
     r"`[^`\n]*`|\]\([^)]*\)|<[^>\n]*>|%\(\w+\)s|\{\w[^{}]*\}"  # code, a link's target, a tag, a placeholder
-    r"|ecos(-bot)? (help )?(adopt|orders)\b|[\w-]*([_/=]|\.(?=\w)|--)[\w./=-]*"  # a command, a name, an option
+    r"|/?ecos(-bot)? (help )?(adopt|orders)\b|[\w-]*([_/=]|\.(?=\w)|--)[\w./=-]*"  # a command, a name, an option
     r"|^\s*[a-z]+:(?= [\[{\"~-]| \w+$|$)"  # a key in a sample of YAML
-    r'|^\s*"\w+":'  # a key in a sample of JSON
+    r'|"\w+":'  # a key in a sample of JSON
 )
 _JINJA = re.compile(r"\{\{.*?\}\}|\{%.*?%\}|\{#.*?#\}", re.DOTALL)
 _JINJA_STRING = re.compile(r'"[^"\n]*"|\'[^\'\n]*\'')

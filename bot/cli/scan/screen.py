@@ -38,7 +38,7 @@ _GROUP_LABELS: dict[_CountedGroup, str] = {
     "on_hold": "on hold",
     "ready": "ready",
     "tasks": "not filed yet",
-    "goals": "tasks without a checkbox",
+    "goals": "not filed yet, without a checkbox",
     "dropped": "dropped",
 }
 _FURTHER_GROUP_LABELS: dict[WorkGroup, str] = {
@@ -346,10 +346,8 @@ def _render_progress(plan: ScannedPlan) -> Text:
     total = plan["total"]
     without_work = "no work is left" if plan["dropped"] else "no work is linked yet"
     parts = [f"{done} of {total} done" if total else without_work]
-    labels = _GROUP_LABELS.copy()
-    labels["tasks"] = f"{'task' if plan['tasks'] == 1 else 'tasks'} not filed yet"
-    labels["goals"] = f"{'task' if plan['goals'] == 1 else 'tasks'} without a checkbox"
-    parts += [f"{plan[key]} {label}" for key, label in labels.items() if plan[key]]
+    counts = {key: plan[key] for key in _GROUP_LABELS if key != "goals"} | {"tasks": plan["tasks"] + plan["goals"]}
+    parts += [f"{counts[key]} {label}" for key, label in _GROUP_LABELS.items() if counts.get(key)]
     if 0 < done < total and plan["also_open"]:
         parts.append(f"{plan['also_open']} of these in the bar but not in the total")
     if plan["suggestions"]:

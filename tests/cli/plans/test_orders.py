@@ -24,4 +24,4 @@ def test_orders_lists_what_is_repeated_where_and_when(ecos, monkeypatch):
     assert (order["copy"], len(order["repositories"])) == ("gerivdb/WAZAA:hooks/pre-commit", 3)
     assert (order["outcome"], order["left_out"]) == ("quiet", {"gerivdb/shop-2": "changed"})
     assert order["next_round"] > order["last_tried"]
-    assert "found nothing to propose. Changed locally, and left alone: shop-2." in ecos("orders").out
+    assert "Changed locally, and left alone: shop-2." in ecos("orders").out

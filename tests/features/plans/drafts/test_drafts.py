@@ -507,7 +507,7 @@ def test_drafts_command_lists_an_unfinished_draft_as_being_written() -> None:
     harness.comment("anna", "WAZAA#29", "/ecos drafts")
     harness.run_until_idle()
 
-    (listed,) = [reply for reply in harness.list_reply_texts("WAZAA#29") if reply.startswith("Proposals:")]
+    (listed,) = [reply for reply in harness.list_reply_texts("WAZAA#29") if reply.startswith("Drafts:")]
     assert "for [WAZAA" in listed
     assert ": being written, steps done: 0" in listed
 
