@@ -129,7 +129,7 @@ WALKS: dict[str, Iterable[str]] = {
     "features/agents/reverts:refused:why": RevertRefusal,
     "features/agents/reverts:stays:why": StayReason,
     "features/agents/runs/consent:request:kind": RequestKind,
-    "features/agents/runs/drops:order_goes_on:period": RepeatPeriod,
+    "features/agents/runs/drops:still_recurs:period": RepeatPeriod,
     "features/agents/runs/drops:refused:why": DropRefusal,
     "features/agents/runs/head_tests:next_step:outcome": HeadOutcome,
     "features/agents/runs/head_tests:outcome:outcome": HeadOutcome,

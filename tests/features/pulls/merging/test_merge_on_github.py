@@ -61,7 +61,7 @@ def test_views_that_do_not_ask_github_know_a_stack():
     stack(desk, FIRST)
 
     audience = Audience(desk.state, lambda _: None, "", None, desk.state.recorded_at)
-    step = render_step_in_thread(desk.get_item_id(desk.plan), audience, None)
+    step = render_step_in_thread(desk.get_item_id(desk.plan), audience, None, advised=())
     assert step.startswith("Your turn: ")
     assert f"{STACK}, {ADVICE}" in step
 
