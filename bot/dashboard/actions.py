@@ -13,6 +13,7 @@ from bot.basics.vocabulary import IssueId, Permission, TextId
 from bot.dashboard.drafts import forms as draft_forms
 from bot.dashboard.issue.link_forms import LINK_FORMS
 from bot.dashboard.page import BotParts, Forbidden, FormNotice, FormPage, Request, Viewer
+from bot.dashboard.parked_forms import handle_parked_choice
 from bot.dashboard.plan_closing import handle_plan_closing
 from bot.dashboard.profile_forms import handle_limit, handle_pause
 from bot.dashboard.review.dropping import handle_drop
@@ -49,6 +50,7 @@ from bot.features.agents.split.open_lines import list_lines_without_work
 from bot.features.agents.tools.answering import MAX_ANSWER_LENGTH
 from bot.features.oversight.awareness.signal import AwarenessRuleId
 from bot.record.inbound import DashboardCommandSubmitted, FeatureInbound
+from bot.record.payload import UnparkChoice
 from bot.record.text import Span, Text
 from bot.state.feature_tables.consent import find_time_of_last_request
 from bot.state.feature_tables.holds import find_open_question
@@ -261,6 +263,8 @@ FORM_HANDLERS: dict[str, Callable[[Viewer, Request], Awaitable[str | FormNotice 
     "/actions/adopt": handle_adoption,
     "/actions/track": _handle_track,
     "/actions/close-plan": handle_plan_closing,
+    "/actions/retry-parked": partial(handle_parked_choice, choice=UnparkChoice.RETRY),
+    "/actions/drop-parked": partial(handle_parked_choice, choice=UnparkChoice.DROP),
     "/actions/confirm-suggestions": partial(handle_suggestions, command="confirm"),
     "/actions/reject-suggestion": partial(handle_suggestions, command="unlink"),
     **LINK_FORMS,
@@ -304,6 +308,8 @@ CONFIRMATIONS = {
     "/actions/answer": message("Your answer is saved. ecos posts it on the issue."),
     "/actions/confirm": message("Confirmed. ecos now closes the issue as completed."),
     "/actions/approve": message("The draft is approved. ecos now applies it on GitHub."),
+    "/actions/retry-parked": message("ecos tries the webhook again."),
+    "/actions/drop-parked": message("The webhook is dropped. It stays in the log."),
     "/actions/close-plan": message("The plan is closed on GitHub."),
     "/actions/confirm-suggestions": message("Confirmed. It now counts as the plan's work."),
     "/actions/reject-suggestion": message("Rejected. It will not be suggested for this plan again."),

@@ -12,6 +12,8 @@ class WorkerRow(TypedDict):
     name: str
     claims: int
     offers: int
+    assigned: int
+    """The open issues and pull requests that are assigned to it on GitHub, and that it has not claimed."""
 
 
 class ClaimRow(TypedDict):

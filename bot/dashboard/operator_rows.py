@@ -53,6 +53,8 @@ class BacklogLists(TypedDict):
 
 class QueuesPage(BacklogLists):
     detailed: bool
+    may_unpark: bool
+    """Whether the viewer gets the buttons that retry and drop what is parked."""
     jobs_known: bool
     jobs: PagedRows[JobRow]
     faults: list[str]

@@ -33,6 +33,13 @@ def get_map_edges(graph: Any) -> set[tuple[str, str, str, int]]:
     return {(names[edge["from"]], edge["kind"], names[edge["to"]], edge["count"]) for edge in graph["edges"]}
 
 
+def test_map_draws_an_arrow_from_a_plan_to_the_plan_that_it_feeds(harness: AgentHarness) -> None:
+    harness.comment_and_settle("anna", PLAN, f"/ecos link {OTHER} as feeds")
+
+    assert (PLAN, "feeds", OTHER, 1) in get_map_edges(Visitor(harness).json("/map")["plans"])
+    assert 'class="sample feeds"' in Visitor(harness).html("/map")
+
+
 def test_map_draws_an_edge_from_blocker_to_blocked_until_the_blocker_is_closed(harness: AgentHarness) -> None:
     page = Visitor(harness).json("/map")
     assert get_map_edges(page["plans"]) == {(OTHER, "waits", PLAN, 1)}

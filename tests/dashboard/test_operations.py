@@ -132,6 +132,47 @@ def test_queues_page_shows_parked_events_rejected_writes_and_rate_limits_but_hid
     assert "Vault" not in anna.html("/deliveries")
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("choice", ["retry", "drop"])
+def test_only_whoever_runs_ecos_can_retry_or_drop_a_parked_event(choice: str) -> None:
+    harness = AgentHarness()
+    harness.propose(Received(ItemRefreshSweepDue(())), "sweep:7/7")
+    harness.propose(Parked("sweep:7/7", "trouble"), "sweep:7/7")
+    harness.course = replace(harness.course, kept=1)
+    harness.crash_and_restart()
+    harness.settle()
+    anna, action = Visitor(harness, "anna"), f"/actions/{choice}-parked"
+    assert Visitor(harness, "rita").post(action, cause="sweep:7/7").status_code == 403
+    assert f'action="{action}"' in anna.html("/queues")
+
+    assert anna.post(action, cause="sweep:7/7").status_code == 303
+    harness.settle()
+
+    assert anna.json("/queues")["parked"]["rows"] == []
+    assert anna.post(action, cause="sweep:7/7").status_code == 400
+
+
+def test_activity_is_filtered_by_title_or_number(harness: AgentHarness) -> None:
+    anna = Visitor(harness, "anna")
+
+    events = anna.json("/activity?q=WAZAA%2331")["events"]
+
+    assert 0 < len(events) < len(anna.json("/activity")["events"])
+    assert all("WAZAA#31" in (event["item"]["name"], (event["other"] or {}).get("name")) for event in events)
+    assert "No event matches" in anna.html("/activity?q=nothing")
+
+
+@pytest.mark.slow
+def test_agents_page_lists_assignees_of_the_issues_that_the_viewer_sees() -> None:
+    harness = AgentHarness()
+    for issue in ("WAZAA#31", "Vault#7"):
+        harness.act_and_settle(acts.Assign, "anna", issue, "anna")
+
+    for viewer, count in (("anna", 2), ("rita", 1)):
+        rows = Visitor(harness, viewer).json("/agents")["workers"]["rows"]
+        assert {row["name"]: row["assigned"] for row in rows}["@anna"] == count
+
+
 @pytest.mark.parametrize(
     ("path", "status"),
     [

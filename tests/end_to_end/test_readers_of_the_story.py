@@ -101,6 +101,7 @@ async def test_event_consumers_get_every_event_in_order_despite_crashes_and_redi
     assert types >= (
         {event_type for event_type in list_event_types() if "claim" not in event_type}
         - {OFFER_CHANGED_EVENT, "repair.needed"}  # no agents
+        - {"plan.closed", "draft.rejected"}  # not in the story
         if name == "ecosystem"
         else {"linked", "blocked", "free"}
     )

@@ -83,6 +83,20 @@ def test_draft_approved_event_names_the_approver() -> None:
     ]
 
 
+def test_rejected_draft_and_closed_plan_are_events_but_a_closed_issue_is_none() -> None:
+    harness = make_harness_with_bodies(("WAZAA#29", "- [ ] Network protocols (FLUENCE#20)"))
+    harness.comment("anna", "WAZAA#29", "/ecos docs --link-theory")
+    harness.wait(60_000)
+    harness.comment("anna", "WAZAA#29", "/ecos reject")
+    for issue in ("FLUENCE#20", "WAZAA#29"):
+        close_issue(harness, issue)
+
+    assert read_event_lines(harness, query="type=draft.rejected,plan.closed") == [
+        "draft.rejected WAZAA#29 by=anna purpose=link-theory",
+        "plan.closed WAZAA#29 completed=true",
+    ]
+
+
 def test_blocked_and_free_events_depend_only_on_items_visible_to_the_reader() -> None:
     harness, query = make_harness_with_private_blocker(), "type=blocked,free,plan.progressed"
     public, private = (

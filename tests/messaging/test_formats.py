@@ -67,11 +67,21 @@ def build_example_events() -> list[FeedEvent]:
         paths = ClaimPaths(claim.token, harness.state.items[item].title, (digest_path(["src"]),))
         harness.propose(Received(PathsReported(item, paths)), f"call:paths-{item.number}")
         harness.wait(60_000)
-    last = {event.type: event for event in (*_events_of_a_repair(), *parse_events(request_events(harness)))}
+    events = (*_events_of_an_ended_plan(), *_events_of_a_repair(), *parse_events(request_events(harness)))
+    last = {event.type: event for event in events}
     return [
         replace(event, id=f"{n:024}", time=Instant(1_772_442_000_250), sequence=f"{n:012}-000000")
         for n, event in enumerate((last[name] for name in list_event_types()), 1)
     ]
+
+
+def _events_of_an_ended_plan() -> list[FeedEvent]:
+    harness = make_harness_with_bodies(("WAZAA#29", "- [ ] Network protocols (FLUENCE#20)"))
+    for command in ("docs --link-theory", "reject"):
+        harness.comment("anna", "WAZAA#29", f"/ecos {command}")
+        harness.wait(60_000)
+    close_issue(harness, "WAZAA#29")
+    return [*parse_events(request_events(harness))]
 
 
 def _events_of_a_repair() -> list[FeedEvent]:

@@ -25,8 +25,10 @@ _INVALID_XML_CHARACTERS = re.compile("[\x00-\x1f\ud800-\udfff\ufffe\uffff]")
 
 
 class EdgeStyle(TypedDict):
-    kind: Literal["waits", "met", "part", "used"]
-    """A dependency that is open or done, the way from a part to its whole, or from a library to its user."""
+    kind: Literal["waits", "met", "part", "used", "feeds"]
+    """A dependency that is open or done, the way from a part to its whole or from a library to its dependent, or a
+    "feeds" link.
+    """
     critical: NotRequired[bool]
     count: NotRequired[int]
 

@@ -1,10 +1,10 @@
-"""Builds the map page's graphs: the open dependencies between plans and between repositories, and who uses whom."""
+"""Builds the map page's graphs: the open dependencies of plans and of repositories, and who uses each library."""
 
 from collections import Counter
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Callable, Collection, Iterable, Iterator
 from urllib.parse import urlencode
 
-from bot.basics.vocabulary import IssueId, RepoId
+from bot.basics.vocabulary import IssueId, Relation, RepoId
 from bot.dashboard.graphs.drawing import (
     REPOSITORY_NODE_SIZE,
     Edges,
@@ -135,7 +135,17 @@ class DependencyMap:
         for part in self._plans:
             for whole in sorted(self._find_enclosing_plans(part)):
                 edges.setdefault((part, whole), {"kind": "part"})
+        for edge in self._iter_feeding_plans():
+            edges.setdefault(edge, {"kind": "feeds"})
         return edges
+
+    def _iter_feeding_plans(self) -> Iterator[tuple[IssueId, IssueId]]:
+        """Yield each open plan with the other open plans that it feeds."""
+        plans = {*self._plans}
+        for plan in self._plans:
+            for link in self._viewer.audience.list_visible_links(plan, confirmed=True):
+                if link.relation is Relation.FEEDS and link.source == plan and link.target in plans:
+                    yield plan, link.target
 
     def _draw_plan_graph(self, plans: Collection[IssueId], chosen: IssueId | None = None) -> GraphOfPlans:
         """Draw the graph of ``plans`` and their neighbours, and list the plans that are not drawn."""
@@ -195,7 +205,7 @@ class DependencyMap:
         }
 
     def _draw_uses(self, repos: Collection[RepoId], chosen: RepoId | None = None) -> GraphOfUses:
-        """Draw and list the libraries and the users of ``repos``."""
+        """Draw and list the libraries and the dependents of ``repos``."""
         uses = [use for use in list_uses(self._state) if use.user in repos or use.library in repos]
         edges: Edges[RepoId] = {(use.library, use.user): {"kind": "used"} for use in uses}
         counts = Counter(repo for edge in edges for repo in edge)

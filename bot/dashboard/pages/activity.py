@@ -2,12 +2,14 @@
 
 import asyncio
 from collections.abc import Collection
+from functools import cache
 from sys import maxsize
 from typing import TypedDict
 from urllib.parse import urlencode
 
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import Index, IssueId, RepoId
+from bot.dashboard.filters import ItemFilters
 from bot.dashboard.page import Page, Request, Viewer, format_iso_time
 from bot.dashboard.translation import message
 from bot.features.oversight.review.data import NamedItem
@@ -46,7 +48,7 @@ class ActivityPage(TypedDict):
 async def _show_activity(viewer: Viewer, request: Request) -> ActivityPage:
     repositories = viewer.audience.state.repositories
     names = {repo: str(repository.snapshot.name) for repo, repository in repositories.items()}
-    chosen = {key: request.query.get(key, "").strip() for key in ("repository", "type")}
+    chosen = {key: request.query.get(key, "").strip() for key in ("q", "repository", "type")}
     wanted_name = chosen["repository"].casefold()
     repos = [
         repo for repo, name in names.items() if wanted_name in ("", name.casefold(), name.casefold().partition("/")[2])
@@ -56,7 +58,8 @@ async def _show_activity(viewer: Viewer, request: Request) -> ActivityPage:
     types = parse_event_types(filter(None, chosen["type"].split(","))) or list_event_types()
     store = request.parts.feed.store
     before = request.query.get("before", "")
-    events = await _read_older_events(viewer, store, _find_start_position(viewer, store, before), repos, types)
+    start = _find_start_position(viewer, store, before)
+    events = await _read_older_events(viewer, store, start, repos, types, search=chosen["q"])
     link_query = {key: value for key, value in chosen.items() if value}
     older_query = link_query | {"before": events[EVENTS_PER_PAGE - 1].id} if events[EVENTS_PER_PAGE:] else None
     return {
@@ -83,17 +86,29 @@ def _find_start_position(viewer: Viewer, store: EventStore, before: str) -> Even
 
 
 async def _read_older_events(
-    viewer: Viewer, store: EventStore, before: EventPosition, repos: list[RepoId], types: Collection[str]
+    viewer: Viewer,
+    store: EventStore,
+    before: EventPosition,
+    repos: list[RepoId],
+    types: Collection[str],
+    *,
+    search: str,
 ) -> list[FeedEvent]:
     """Read the visible events before the position ``before``, until there is more than a page of them or none is left.
 
     Stopping earlier would reveal that hidden events were skipped.
     """
+    passes = cache(ItemFilters.from_query({"q": search}).build_predicate(viewer.audience))
+
+    def matches(event: FeedEvent) -> bool:
+        return any(passes(IssueId(end.repository_id, end.number)) for end in (event.item, event.other) if end)
+
     events: list[FeedEvent] = []
     while len(events) <= EVENTS_PER_PAGE and (
         records := store.read_matching_before(before, repos, types, 2 * EVENTS_PER_PAGE)
     ):
-        events += filter(None, (record.build_event(viewer.sees, viewer.audience.state) for record in records))
+        visible = filter(None, (record.build_event(viewer.sees, viewer.audience.state) for record in records))
+        events += filter(matches, visible)
         before = records[-1].position
         await asyncio.sleep(0)
     return events

@@ -1,6 +1,7 @@
 """The pages that show who works on what: all claims, offers and sessions, and one session with its notes."""
 
 from collections import Counter
+from collections.abc import Iterator
 
 from bot.basics.vocabulary import IssueId
 from bot.dashboard.agent_rows import AgentsPage, ClaimRow, NoteRow, OfferRow, SessionPage, SessionRow
@@ -11,8 +12,10 @@ from bot.features.agents.claims.offers import OFFERS, Offer
 from bot.features.agents.sessions.tools.view import format_note
 from bot.record.session import Note, NoteKind, SessionId
 from bot.state.feature_tables.agents import list_all_agents
-from bot.state.feature_tables.claims import CLAIMS, Claim
+from bot.state.feature_tables.claims import CLAIMS, MARKS, Claim
 from bot.state.feature_tables.sessions import SESSIONS, SessionRecord, build_task_board
+from bot.state.model import State
+from bot.work.endings import is_open
 
 MAX_PAD_CHARACTERS = 20_000
 """The most characters of a session's pad that its page shows."""
@@ -30,18 +33,33 @@ async def _show_agents(viewer: Viewer, request: Request) -> AgentsPage:
     sessions = sorted(SESSIONS.of(state).items(), key=lambda pair: (pair[1].closed is not None, -pair[1].index))
     claim_counts = Counter(str(claim.holder) for _, claim in claims)
     offer_counts = Counter(offer.worker for _, offer in offers)
+    assigned_counts = Counter(_iter_assignees(state))
     idle = [agent.name for agent in list_all_agents(state)] if viewer.operator else []
     return {
         "workers": paginate(
             request,
             "workers",
-            sorted({*claim_counts, *offer_counts, *idle}),
-            lambda name: {"name": name, "claims": claim_counts[name], "offers": offer_counts[name]},
+            sorted({*claim_counts, *offer_counts, *assigned_counts, *idle}),
+            lambda name: {
+                "name": name,
+                "claims": claim_counts[name],
+                "offers": offer_counts[name],
+                "assigned": assigned_counts[name],
+            },
         ),
         "claims": paginate(request, "claims", claims, lambda pair: build_claim_row(viewer, *pair)),
         "offers": paginate(request, "offers", offers, lambda pair: _build_offer_row(viewer, *pair)),
         "sessions": paginate(request, "sessions", sessions, lambda pair: _build_session_row(viewer, *pair)),
     }
+
+
+def _iter_assignees(state: State) -> Iterator[str]:
+    """Yield a login for each open item that is assigned to it, unless it has claimed that item."""
+    for item, stored in MARKS.of(state).items():
+        if is_open(item, state):
+            claim = CLAIMS.of(state).get(item)
+            names = (f"@{login}" for login in stored.manual_assignees)
+            yield from (name for name in names if claim is None or name != str(claim.holder))
 
 
 def build_claim_row(viewer: Viewer, item: IssueId, claim: Claim) -> ClaimRow:

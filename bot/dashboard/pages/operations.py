@@ -51,6 +51,7 @@ async def _show_queues(viewer: Viewer, request: Request) -> QueuesPage:
     return {
         **backlog,
         "detailed": detailed,
+        "may_unpark": viewer.operates,
         "jobs_known": jobs is not None,
         "jobs": paginate(request, "jobs", jobs or [], lambda job: job if detailed else replace(job, key="", reason="")),
         "faults": [

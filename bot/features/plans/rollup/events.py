@@ -1,13 +1,14 @@
-"""Produces the event that the progress of a master issue changed: how many pieces of its work are done, of how many."""
+"""Produces the events of a master issue: that its progress changed, and that it was closed."""
 
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator
 
 from bot.basics.record import Record
-from bot.basics.vocabulary import IssueId, RepoId, Visibility
-from bot.state.events import Change, EventSource, StateTransition
+from bot.basics.vocabulary import IssueId, ItemState, RepoId, Visibility
+from bot.state.events import Change, EventSource, StateTransition, get_item_state
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.work.count import PlanCount, list_pieces_named_after_plan
+from bot.work.endings import is_done
 from bot.work.events import compute_work_transition
 from bot.work.plan import (
     Piece,
@@ -20,6 +21,7 @@ from bot.work.reasons import WorkStatus
 from bot.work.status import WorkModel
 
 PLAN_PROGRESSED_EVENT = "plan.progressed"
+PLAN_CLOSED_EVENT = "plan.closed"
 
 _Sums = dict[str, Counter[RepoId]]
 """The numbers ``done`` and ``total``, each by repository."""
@@ -28,18 +30,18 @@ _Sums = dict[str, Counter[RepoId]]
 class _PieceCounts(Record):
     """The counts of a plan's pieces, for all readers.
 
-    Checkboxes, and pull requests that are named after the plan, are stand-ins: they count only for readers who see
+    Checkboxes, and pull requests that are named after the plan, are placeholders: they count only for readers who see
     no work that replaces them.
     """
 
-    with_stand_ins: _Sums
-    without_stand_ins: _Sums
+    with_placeholders: _Sums
+    without_placeholders: _Sums
     replacing_repos: frozenset[RepoId]
-    """The hidden repositories whose work takes the stand-ins out of the total."""
+    """The hidden repositories whose work takes the placeholders out of the total."""
 
     def get_sums(self, seen: frozenset[RepoId]) -> _Sums:
         """Return the counts for a reader who sees the repositories ``seen``."""
-        return self.without_stand_ins if seen & self.replacing_repos else self.with_stand_ins
+        return self.without_placeholders if seen & self.replacing_repos else self.with_placeholders
 
 
 def _list_progress_changes(step: StateTransition) -> Iterator[Change]:
@@ -51,7 +53,7 @@ def _list_progress_changes(step: StateTransition) -> Iterator[Change]:
     for item in _find_affected_plans(work_change.items, work_change.after):
         before = _count_pieces_by_repository(item, work_change.before)
         after = _count_pieces_by_repository(item, work_change.after)
-        # Stand-ins leave the total once, however many repositories with other work a reader sees. A sum
+        # Placeholders leave the total once, however many repositories with other work a reader sees. A sum
         # cannot say that, so readers are grouped by the first such repository that they see.
         repos = [
             *sorted(before.replacing_repos & after.replacing_repos),
@@ -163,4 +165,15 @@ def _are_pieces_independent(plan: IssueId, work: WorkModel) -> bool:
     )
 
 
-EVENTS = (EventSource((PLAN_PROGRESSED_EVENT,), _list_progress_changes),)
+def _list_closed_plans(step: StateTransition) -> Iterator[Change]:
+    work_change = compute_work_transition(step)
+    for item in work_change.items:
+        states = get_item_state(step.before, item), get_item_state(step.after, item)
+        if states == (ItemState.OPEN, ItemState.CLOSED) and item in work_change.after.masters:
+            yield Change(PLAN_CLOSED_EVENT, item, data={"completed": is_done(item, step.after)})
+
+
+EVENTS = (
+    EventSource((PLAN_PROGRESSED_EVENT,), _list_progress_changes),
+    EventSource((PLAN_CLOSED_EVENT,), _list_closed_plans),
+)

@@ -150,10 +150,10 @@ def test_adoption_proposal_is_updated_for_indirect_changes_but_not_for_a_new_dat
     harness = build_harness_with_plan()
     harness.comment("anna", "FLUENCE#20", "Depends on DevTools#162")
     harness.run_until_idle()
-    assert "**Ready**\n\n- [DevTools#162]" in harness.list_roll_up_texts("WAZAA#29")[0]
+    assert "**Ready**\n\n- [DevTools\\#162]" in harness.list_roll_up_texts("WAZAA#29")[0]
     harness.comment("anna", "DevTools#162", "/ecos claim")
     harness.run_until_idle()
-    assert "**In progress**\n\n- [DevTools#162]" in harness.list_roll_up_texts("WAZAA#29")[0]
+    assert "**In progress**\n\n- [DevTools\\#162]" in harness.list_roll_up_texts("WAZAA#29")[0]
 
     edits = len(_list_bot_effects(harness))
     harness.wait(25 * 3_600_000)
