@@ -40,7 +40,7 @@ def test_first_screen_has_the_warnings_of_a_merge_the_doubts_first_and_cost_only
     night.comment_and_settle("anna", night.pulls[API], "Is this rounded?")
 
     warnings = [row["words"] for row in read_outlook(night)["warnings"]]
-    assert warnings == [row.note.partition(" `ecos plan")[0] for row in night.ask(ListMerge(night.plan)).warnings]
+    assert warnings == [row.note_lines[0] for row in night.ask(ListMerge(night.plan)).warnings]
     screen = read_first_screen(night)
     assert "read the warning first" in screen
     assert 'Worth a look <span class="count">2<' in screen
@@ -121,7 +121,8 @@ def test_conflict_is_an_obstacle():
     night.act(acts.WriteFile("anna", parse_issue_name(night.plan).repo, "a.py", "theirs"))
     night.settle()
     assert read_outlook(night)["answer"] == "no"
-    assert "has a conflict with its base branch." in read_first_screen(night)
+    screen = read_first_screen(night)
+    assert ("has a conflict with its base branch." in screen, "ecos repair" in screen) == (True, False)
 
 
 @pytest.mark.long

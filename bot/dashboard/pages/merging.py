@@ -117,12 +117,14 @@ async def _show_merge(viewer: Viewer, request: Request) -> MergePage:
     parts = find_parts(item, audience, FOREVER)
     readable = await list_readable_pin_repos(parts, viewer)
     readable |= await select_readable_repos({part.repo for part in parts}, viewer)
-    described = describe_merge(item, listing, audience, language, readable=readable)
+    described = describe_merge(item, listing, audience, language, command="", readable=readable)
     without_ci = "without_ci" in request.query
     if may_write and not described.is_running:
         waivers = Waivers(without_ci=without_ci)
         listing, prediction = await fetch_judged_listing(item, audience, send, waivers, requester=viewer.user)
-        described = describe_merge(item, listing, audience, language, prediction=prediction, readable=readable)
+        described = describe_merge(
+            item, listing, audience, language, prediction=prediction, command="", readable=readable
+        )
         may_write = all([await viewer.has_permission(Permission.WRITE, pull.repo) for pull in listing.pulls])
     reviewed = request.query.get("reviewed")
     unreviewed = [row for row in described.pulls if reviewed is not None and row.head not in reviewed.split(",")]

@@ -15,15 +15,16 @@ from bot.features.oversight.awareness.next_step.step import MergeProspect
 from bot.features.oversight.review.data import NamedItem, Review, ReviewWarning
 from bot.features.oversight.review.issue_review import name_item
 from bot.features.pulls.merging.predicting.listing import MergeListing
-from bot.features.pulls.merging.request.prediction_data import LeftOut, MergePrediction
+from bot.features.pulls.merging.request.prediction_data import HaltedPull, LeftOut, MergePrediction
 from bot.features.pulls.merging.request.selection import find_open_pulls
-from bot.features.pulls.merging.texts import explain_omission
+from bot.features.pulls.merging.texts import explain_omission, lay_out_halt
 from bot.features.pulls.merging.tools.service import JudgedListing, fetch_judged_listing
 from bot.findings.kinds import FindingKind
 from bot.findings.wording import WordedFinding
 from bot.orchestrator.say.audience import Audience
-from bot.state.feature_tables.merges import MergeCause
+from bot.state.feature_tables.merges import MergeCause, MergeStage
 from bot.system.tasks import wait_for
+from bot.text.advice import get_fact
 from bot.text.markdown.strip import strip_markdown
 from bot.work.revert_states import RevertState
 
@@ -47,6 +48,8 @@ class MergeNotice:
     """Whether the review lists the same among its unanswered comments, or among the issues without a pull request."""
     failure: WordedFinding | None = None
     """The finding that names the failing tests, if these stop the merge. The page shows it in place of ``words``."""
+    fact: str = ""
+    """The ``words`` without their commands, if the page has a control for the repair that they advise."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -107,7 +110,9 @@ def describe_outlook(
 ) -> MergeOutlook:
     """Describe ``prospect`` for a review that has ``rows``."""
     listed = {pull: rows[pull] for pull in prediction.listed if pull in rows}
-    stops = [_describe_stop(pull, row, prediction) for pull, row in listed.items() if prediction.will_stop(pull)]
+    stops = [
+        _describe_stop(pull, row, prediction, audience) for pull, row in listed.items() if prediction.will_stop(pull)
+    ]
     warnings = review.warnings if listed else []
     notices = [MergeNotice(row.item, row.words, row.is_in_verdict, review.has_own_section(row)) for row in warnings]
     no_diffs = [MergeNotice(row.item, _NO_DIFF_TEXT) for row in listed.values() if row.may_read_code and not row.diff]
@@ -135,8 +140,9 @@ def describe_outlook(
     return replace(outlook, answer=_name_answer(outlook, {row.state for row in review.reverts}))
 
 
-def _describe_stop(pull: IssueId, row: PullRow, prediction: MergePrediction) -> MergeNotice:
-    causes = (halted.note.cause for halted in prediction.halted if halted.pull == pull and halted.note)
+def _describe_stop(pull: IssueId, row: PullRow, prediction: MergePrediction, audience: Audience) -> MergeNotice:
+    halts = [halted for halted in prediction.halted if halted.pull == pull]
+    causes = (halted.note.cause for halted in halts if halted.note)
     failures = (
         reason
         for verdict in row.list_verdicts()
@@ -144,7 +150,16 @@ def _describe_stop(pull: IssueId, row: PullRow, prediction: MergePrediction) -> 
         if reason.cause is FindingKind.NEW_FAILURES and reason.commit == row.head
     )
     failure = next(failures, None) if MergeCause.TEST_FAILED in causes else None
-    return MergeNotice(row.item, row.left_out or "", failure=failure)
+    fact = ""
+    if row.may_ask and len(halts) == 1 and _is_conflict_or_failed_check(halts[0]):
+        lines = lay_out_halt(halts[0], pull, audience, audience.state.policy.language)
+        fact = strip_markdown(get_fact(lines), keeps_backticks=True)
+    return MergeNotice(row.item, row.left_out or "", failure=failure, fact=fact)
+
+
+def _is_conflict_or_failed_check(halted: HaltedPull) -> bool:
+    has_failed_check = halted.note is not None and halted.note.cause is MergeCause.CHECKS_FAILED
+    return has_failed_check or halted.stage is MergeStage.CONFLICT
 
 
 def _name_answer(outlook: MergeOutlook, revert_states: set[RevertState]) -> str:
@@ -187,5 +202,5 @@ def _awaits_checks(row: PullRow) -> bool:
 def _describe_omission(omission: LeftOut, audience: Audience, *, keeps_backticks: bool) -> MergeNotice:
     item = name_item(omission.pull, audience)
     language = audience.state.policy.language
-    words = explain_omission(omission, audience, language, f"ecos plan '{item.name}'")
+    words = explain_omission(omission, audience, language, command="")
     return MergeNotice(item, strip_markdown(words, keeps_backticks=keeps_backticks))
