@@ -2,6 +2,7 @@
 
 import re
 from contextlib import redirect_stdout
+from copy import replace
 from enum import Enum
 from html import unescape
 from io import StringIO
@@ -133,7 +134,8 @@ def read_terminal(night):
         Surface.WHOLE_PLAN: read_printed(show_review, to_plain(review)),
         Surface.REVIEW_JSON: read_json(to_plain(review)),
         Surface.MERGE_LIST: normalize("\n".join(describe_merge_list(merge_list))),
-        Surface.MERGE_JSON: read_json(to_plain(merge_list.warnings)),
+        # The lines of a note have its words again.
+        Surface.MERGE_JSON: read_json(to_plain([replace(row, note_lines=()) for row in merge_list.warnings])),
     }
 
 
