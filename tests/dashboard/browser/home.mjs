@@ -11,7 +11,7 @@ export default async function ({ live, plain, onIssue, check, master }) {
   await signal.locator("summary").press("Enter");
   await onIssue({ do: "close" });
   await live.getByText("1 closed plan").waitFor();
-  assert(await signal.getByText("/ecos silence").isVisible(), "what was opened is closed");
+  assert(await signal.getByText("Hide for two weeks").isVisible(), "what was opened is closed");
   await check(live);
 
   await plain.goto("/");
