@@ -433,8 +433,8 @@ class AgentRunner:
         """Warn once that the code in ``repository`` is not tested, if the profile has no test command for it."""
         if repository not in self._repositories_without_tests and self._parts.profile.lacks_tests(repository):
             self._repositories_without_tests.add(repository)
-            advice = f"If it has tests, `ecos run tests {repository} --ask-agent` lets your agent find one."
-            self._report_notice(f"{repository} has no test command. {advice}")
+            advice = f"Let your agent find one: `ecos run tests {repository} --ask-agent`"
+            self._report_notice(f"{repository} has no test command.\n{advice}")
 
     def _report_notice(self, detail: str) -> None:
         self._parts.report(RunnerEvent(event="notice", detail=detail))

@@ -14,9 +14,7 @@ _PAUSE_MESSAGES: dict[str, str] = {
     AgentAttemptEnding.AGENT_FAILED: (
         "{name} is paused, since it fails even on a trivial task. Check its model, gateway and key."
     ),
-    AgentAttemptEnding.SIGN_IN: (
-        "{name} is not signed in, or its key was refused. `ecos run check {name}` shows the error."
-    ),
+    AgentAttemptEnding.SIGN_IN: "{name} is not signed in, or its key was refused.",
     AgentAttemptEnding.QUOTA: "{name} has used up its quota, and is paused.",
     AgentAttemptEnding.SIGNING: "A commit of {name} could not be signed. Unlock your signing key.",
 }
@@ -125,4 +123,5 @@ def explain_automatic_pause(name: str, cause: str, until: str) -> str:
     """
     template = _PAUSE_MESSAGES.get(cause, "{name} is paused ({cause}).")
     explanation = template.format(name=name, cause=cause)
-    return f"{explanation} The next try is at {until[:19]}Z; `ecos run resume {name}` tries now."
+    check = f"\nShow the error: `ecos run check {name}`" if cause == AgentAttemptEnding.SIGN_IN else ""
+    return f"{explanation} The next try is at {until[:19]}Z.{check}\nRetry now: `ecos run resume {name}`"

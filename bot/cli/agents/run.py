@@ -55,7 +55,7 @@ from bot.system.terminal import shell_join
 from bot.toolchains.project_command import ProjectCommand
 
 SUBCOMMANDS = (*CONTROL_COMMANDS, tests_command)
-STOPPING_MESSAGE = "Stopping the agents. Their work is kept. Press Ctrl-C again to exit without giving the issues back."
+STOPPING_MESSAGE = "Stopping the agents. Their work is kept. Press Ctrl-C again to exit without releasing the issues."
 _SANDBOX_STOPPING_MESSAGE = "Stopping the agents. Their work is deleted with the sandbox."
 EXIT_OK = 0
 EXIT_FAILED = 1

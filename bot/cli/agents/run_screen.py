@@ -27,12 +27,15 @@ from bot.runner.slots import AgentRunner
 from bot.runner_api.preflight.reported_causes import ReportedCauses
 from bot.system.tasks import cancel_and_wait
 from bot.system.terminal import substitute_program_name
+from bot.text.advice import get_fact
 
 REFRESH_SECONDS = 0.5
 _RIGHT_MARGIN_COLUMNS = 4
 """The columns that are kept free for the ``^C`` that a terminal prints. If that wraps, rich erases one line too few."""
 _COMMAND_BREAK = "\n" + " " * len("00:00:00    ")
 """Begins a labelled command below an event, to the right of the times."""
+_BEFORE_COMMAND = re.compile(r"\n(?=.*: `ecos )")
+"""Any other line break in an event is from a program's output, and is not kept."""
 _COLUMN_NAMES = ("agent", "issue", "attempt", "state", "time", "cost")
 _ENDINGS_WITH_LOG_HINT = (
     *(
@@ -64,7 +67,7 @@ def print_event(redact: Callable[[str], str], reported_causes: ReportedCauses, e
 
 def _format_event(event: RunnerEvent) -> str:
     clock_time = format_local_time(event.at, "%H:%M:%S")
-    detail = collapse_whitespace(event.detail)
+    detail = _COMMAND_BREAK.join(map(collapse_whitespace, _BEFORE_COMMAND.split(event.detail)))
     if event.event in ("idle", "notice"):
         return f"{clock_time}  {substitute_program_name(localize_times(detail))}"
     description = {
@@ -121,8 +124,9 @@ def build_slot_table(runner: AgentRunner) -> Table:
     for name in _COLUMN_NAMES:
         table.add_column(name.upper(), no_wrap=True)
     table.add_column("NOW", no_wrap=True, overflow="ellipsis", ratio=1)
+    idle_message = localize_times(get_fact(runner.idle_message))
     for slot, attempt in sorted(runner.attempts.items()):
-        row = _format_attempt_row(attempt) if attempt else ("", "", "idle", "", "", localize_times(runner.idle_message))
+        row = _format_attempt_row(attempt) if attempt else ("", "", "idle", "", "", idle_message)
         table.add_row(*map(build_cell, (str(slot), *row)))
     for tracker in list_trackers():
         if tracker.job_kind and (activity := tracker.current):

@@ -131,7 +131,7 @@ async def _run_agent(terminal: Terminal, agent: str | None, stop: asyncio.Event)
     """
     start = get_start_command(terminal.environment)
     if agent is None:
-        print_safe_text(substitute_program_name(f"No agent works on issues. `{start} --agent NAME` starts one."))
+        print_safe_text(substitute_program_name(f"No agent works on issues.\n  Start one: `{start} --agent NAME`"))
     else:
         await preload_github_client()
         try:

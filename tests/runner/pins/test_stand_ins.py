@@ -115,7 +115,7 @@ async def test_link_that_fails_uses_no_attempt_and_is_named(tmp_path):
         assert plan.read_prompts() == []
         brief = (await plan.run_command("brief")).replace("`", "")
         assert "library cannot be installed in it with ls ../api/missing" in brief
-        assert "may be at fault" not in brief
+        assert "--ask-agent" not in brief
 
 
 async def test_private_dependency_is_not_served_to_a_public_repository_and_access_is_named(tmp_path):

@@ -25,9 +25,11 @@ async def answer_question(calls: Calls, caller: Caller, params: Answer) -> str:
     name = str(caller.format_item_name(item))
     question = find_open_question(item, caller.state)
     if question is None:
-        raise UserMistake(f"{name} has no open question: `ecos brief --all` lists those that have")
+        raise UserMistake(f"{name} has no open question.\n  List those that have: `ecos brief --all`")
     if question.not_planned:
-        raise UserMistake(f"an agent proposes to drop {name}: close it as not planned, or keep it with `/ecos release`")
+        raise UserMistake(
+            f"an agent proposes to drop {name}. If you agree, close it.\n  Keep it: `ecos release '{name}'`"
+        )
     if params.confirm:
         if params.text:
             raise UserMistake("give either an answer or --confirm: an answer starts an agent again")
@@ -48,7 +50,7 @@ async def _submit(calls: Calls, inbound: AnswerSubmitted | NoChangeConfirmed, *t
     """Have ``inbound`` decided, and return its cause in the log. Raises UserMistake if it is refused."""
     cause, refusals = await calls.submit_and_await_decision(inbound, *texts)
     if refusals:
-        raise UserMistake("nothing was done: the question has just ended. See `ecos brief`")
+        raise UserMistake("nothing was done: the question has just ended.\n  Details: `ecos brief`")
     return cause
 
 

@@ -87,7 +87,8 @@ def test_failing_base_shows_in_the_status_and_its_advice_follows_the_counts():
     harness.end(harness.job(), AgentAttemptEnding.BASE_FAILED)
     assert describe_runner(harness) == HELD_UP
     message = harness.next().message
-    assert "fails its set-up or tests. The commands or the branch may be at fault. `ecos run tests " in message
+    assert "fails its set-up or tests. Check the commands" in message
+    assert "`ecos run tests " in message
     assert "The runner tests that branch again" in message
 
 

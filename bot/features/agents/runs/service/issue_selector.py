@@ -77,11 +77,11 @@ SKIP_REASON_TEXTS = {
 }
 """For each reason to skip an issue, the words that follow the number of such issues in a message."""
 _ADVICE_BY_FAULT = {
-    TurnCause.BACKOFF: "The next try is at {retry}; `ecos run resume {profile}` tries now.",
-    TurnCause.BASE: "The commands or the branch may be at fault. "
-    "`ecos run tests {repository} --ask-agent` lets the agent find commands that work. "
-    "The runner tests that branch again after each new commit or command. "
-    "If an issue asks to fix the branch, start it with `ecos run ISSUE --agent {profile}`.",
+    TurnCause.BACKOFF: "The next try is at {retry}.\nRetry now: `ecos run resume {profile}`",
+    TurnCause.BASE: "Check the commands and the branch. "
+    "The runner tests that branch again after each new commit or command.\n"
+    "Let the agent find commands: `ecos run tests {repository} --ask-agent`\n"
+    "Start an issue that fixes the branch: `ecos run ISSUE --agent {profile}`",
 }
 """For each fault of a repository, the sentences that follow the numbers of issues in a message."""
 _LOCAL_FILE_ADVICE = (
@@ -320,7 +320,7 @@ class IssueSelector:
         elif SKIP_REASON_TEXTS[TurnCause.MANUAL_STEP] in reasons:
             reason = MANUAL_STEP_REASON
         summary = f"Nothing can start: {', '.join(parts) or fallback_text}."
-        return reason, " ".join([summary, *fault_advice])
+        return reason, " ".join([summary, "\n".join(fault_advice)]).rstrip()
 
     def _describe_issues(self, issues: Sequence[IssueId], text: str, placeholders: Mapping[str, str | None]) -> str:
         """Return the number of ``issues`` and their reason ``text``. A dry run also names the first of them.
