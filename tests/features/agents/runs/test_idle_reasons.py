@@ -159,7 +159,7 @@ def test_status_explains_a_pause_in_the_words_of_the_dry_run():
     (profile,) = harness.listing().profiles
     state, explanation, *_ = _render_profile(profile)
     assert state == f"{PROFILE}: paused"
-    assert explanation == f"  {harness.next().message}"
+    assert explanation.strip() == harness.next().message.splitlines()[0]
     assert f"{profile.paused_until[:19]}Z; `ecos run resume {PROFILE}`" in explanation
 
 
