@@ -174,7 +174,7 @@ def test_approval_advice_suggests_the_command_when_the_label_is_already_set() ->
 
     assert "set the label ready" in advice()
     act_without_waiting(harness, acts.AddLabel, "renobot", filed, "ready")
-    assert "comment /ecos approve-text" in advice()
+    assert "/ecos approve-text" in advice()
 
 
 def test_roster_skills_and_capacity_limit_which_issues_an_agent_can_claim() -> None:
