@@ -286,7 +286,7 @@ async def test_plan_in_together_mode_is_reviewed_and_merged_in_order_from_the_da
         await browser.visit(review, ("text", "Repair"), ("link", "Merge$"), ("button", "Turn merging on"))
         await browser.visit(review, ("link", "Merge$"), ("button", "Merge$"))
         await up.until(lambda: laptop.has_comment("2 of 2 done"))
-        closing = (("link", "Finish the plan"), ("button", "Close the plan$"))
+        closing = (("link", "Close the plan"), ("button", "Close the plan$"))
         await browser.visit("masters/noor/core/1", *closing, ("text", "The plan is closed"))
 
     (core,), (app,) = laptop.list_pulls("core"), laptop.list_pulls("app")
