@@ -110,7 +110,7 @@ def is_closed_by_github(pull: IssueId, issue: IssueId, state: State) -> bool:
 
 
 def list_issues_pull_is_said_to_close(pull: IssueId, graph: Graph) -> list[IssueId]:
-    """List the issues that ``pull`` is said to close, even if only an author without triage rights says so.
+    """List the issues that ``pull`` is said to close, even if only an author without triage access says so.
 
     The pull request waits for the blockers of these issues.
     """

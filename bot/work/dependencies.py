@@ -35,7 +35,7 @@ class Dependency(Record):
     sequence: Span | None = None
     """The words of the plan, if the dependency follows only from the plan's order.
 
-    Such a dependency keeps work from being ready, but does not hold up a pull request's dependency check.
+    Such a dependency keeps work from being ready, but does not block a pull request's dependency check.
     """
 
     @property

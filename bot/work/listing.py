@@ -219,7 +219,7 @@ class _PlanEntryListingBuilder:
         if entry.is_inferred and item in neighbours.needed_by:
             return False  # As a part it would not wait for the plan.
         if entry.is_inferred and entry.citing and item in neighbours.needs:
-            return False  # As a part it would not hold up the other parts.
+            return False  # As a part it would not block the other parts.
         entries_of_item = PLAN_ENTRIES.of(self._graph.state).get(item) if item in neighbours.named_by else None
         is_mutual = entries_of_item is not None and any(self._plan in entry.items for entry in entries_of_item.entries)
         return not is_mutual or self._plan in self._graph.masters

@@ -73,7 +73,7 @@ def has_merge_blocker_in_unreachable_repo(pull: IssueId, work: WorkModel) -> boo
 
 
 def _list_merge_gating_dependencies(item: IssueId, work: WorkModel) -> list[Dependency]:
-    """List the own and inherited dependencies of ``item`` that can hold up a merge: all but those from a
+    """List the own and inherited dependencies of ``item`` that can block a merge: all but those from a
     plan's order.
     """
     return [dependency for dependency in work.list_distinct_dependencies(item) if not dependency.sequence]

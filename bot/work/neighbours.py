@@ -36,7 +36,7 @@ class Neighbours(NamedTuple):
     named_by: LinkedItems = NO_LINKED_ITEMS
     """The items whose description has plan entries and names this item."""
     unconfirmed: Sequence[Link] = ()
-    """The links that only their source item states, in a text written by somebody without triage rights."""
+    """The links that only their source item states, in a text written by somebody without triage access."""
 
     @property
     def closing_or_implementing_items(self) -> LinkedItems:

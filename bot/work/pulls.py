@@ -54,7 +54,7 @@ def list_issues_worked_on(pull: IssueId, state: State, *, with_inferred: bool) -
 
 
 def _is_overridden_by_stated_link(inferred_link: Link, state: State) -> bool:
-    """Return whether somebody with triage rights states another relation between the two ends of ``inferred_link``."""
+    """Return whether somebody with triage access states another relation between the two ends of ``inferred_link``."""
     other_links = (
         link
         for relation in Relation

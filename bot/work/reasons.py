@@ -35,7 +35,7 @@ class ReasonKind(StrEnum):
     NOT_PLANNED = "not-planned"
     UNMERGED = "unmerged"
     REVERTED = "reverted"
-    """A revert has taken back the pull request, or all merged work of the issue."""
+    """A revert has undone the pull request, or all merged work of the issue."""
     REPLACED = "replaced"
     """The item was closed as a duplicate."""
     LEFT_OUT_ARCHIVED = "left-out-archived"

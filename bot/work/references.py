@@ -31,7 +31,7 @@ class BlockerReference(Record):
     They are the repository of the named item, and those of its alternatives that are done.
     """
     by_sequence: bool = False
-    """Whether the reference follows only from a plan's order. It then does not hold up a pull request's check."""
+    """Whether the reference follows only from a plan's order. It then does not block a pull request's check."""
     is_past_limit: bool = False
     """Whether the reference stands for all blockers of its text after the first ``MAX_BLOCKERS_PER_TEXT``."""
 

@@ -1,4 +1,4 @@
-"""Says which reverts have taken merged work back, or are doing that. Every view asks here. Pure."""
+"""Says which reverts have undone merged work, or are doing that. Every view asks here. Pure."""
 
 from collections.abc import Collection, Iterator, Mapping
 from enum import StrEnum
@@ -56,7 +56,7 @@ class _Effect(Record):
 
 
 def find_pull_revert(pull: IssueId, state: State) -> PullRevert | None:
-    """Return the revert that keeps the work of ``pull`` out, or else the one that is taking it back."""
+    """Return the revert that keeps the work of ``pull`` out, or else the one that is under way."""
     rows = REVERT_ISSUES.of(state)
     effects = _get_effects_by_pull(state).get(pull, ())
     reverts = [effect.issue for effect in effects if not effect.restores]
@@ -82,7 +82,7 @@ def map_open_reverts(work: WorkModel) -> dict[IssueId, IssueId]:
 
 
 def find_items_taken_back(revert: IssueId, state: State) -> Iterator[IssueId]:
-    """Yield the pull requests that ``revert`` takes back or restores, and their issues."""
+    """Yield the pull requests that ``revert`` undoes or restores, and their issues."""
 
     def list_targets(item: IssueId) -> list[IssueId]:
         if task := find_revert_task(item, state):
@@ -129,10 +129,10 @@ def find_revert_plan(revert: IssueId, work: WorkModel) -> IssueId:
 
 
 def list_restored_issues(undone: Collection[IssueId], state: State) -> list[IssueId]:
-    """List the dropped issues whose work is all back, since the reverts among ``undone`` are taken back."""
+    """List the dropped issues whose work is all back, since the reverts among ``undone`` are reverted."""
     batches = BATCH_ISSUES.of(state)
     plans = {batches[revert].plan for revert in undone if revert in batches}
-    # A plan has work in several repositories, whose reverts are taken back one by one.
+    # A plan has work in several repositories, whose reverts are reverted one by one.
     others = (revert for revert in _list_reverts_of_same_issues(undone, state) if revert not in undone)
     in_effect = [revert for revert in others if revert in batches and batches[revert].plan in plans]
     restored = _find_issues_of_reverts(undone, state) - _find_issues_of_reverts(in_effect, state)
@@ -189,7 +189,7 @@ def _is_under_way(issue: IssueId, state: State) -> bool:
 
 
 def _map_effects(rows: Mapping[IssueId, RevertIssue]) -> dict[IssueId, list[_Effect]]:
-    """Map each pull request to the issues that take it back or restore it, also by reverting another revert."""
+    """Map each pull request to the issues that revert or restore it, also by reverting another revert."""
 
     def iter_pulls(issue: IssueId, *, restores: bool) -> Iterator[tuple[IssueId, bool]]:
         task = rows[issue].task

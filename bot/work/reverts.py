@@ -1,7 +1,7 @@
 """Determines which work people have reverted on GitHub, and whether it is still to be done.
 
 Nothing of that is stored, so the order in which ecos learns of merges does not matter. The work that ``ecos revert``
-takes back is dropped on purpose instead: see ``is_reverted``.
+reverts is dropped on purpose instead: see ``is_reverted``.
 """
 
 from collections.abc import Iterator
@@ -28,7 +28,7 @@ _WORK_RELATIONS = (Relation.PART_OF, Relation.IMPLEMENTS)
 
 
 def is_revert(item: IssueId, state: State) -> bool:
-    """Return whether ``item`` is a pull request, merged or not, by which a person takes back a merged one."""
+    """Return whether ``item`` is a pull request, merged or not, by which a person reverts a merged one."""
     if item not in STATED_REVERTS.of(state):
         return False
     # The title of a pull request of `ecos revert` quotes a title that may come from another repository.
@@ -79,7 +79,7 @@ def is_revert_settled(pull: IssueId, state: State) -> bool:
     later work for its passages.
     """
     if is_revert(pull, state):
-        return True  # The work that it had taken back is restored.
+        return True  # The work that it had reverted is restored.
 
     def is_visible(issue: IssueId) -> bool:
         return may_readers_know_if_reachable(state, issue.repo, pull.repo)
@@ -174,7 +174,7 @@ def _get_merge_time(pull: IssueId, state: State) -> Instant:
 
 
 def _get_revert_time(pull: IssueId, state: State) -> Instant:
-    """Return since when ``pull`` is reverted. A revert that was taken back and restored counts from its restoring."""
+    """Return since when ``pull`` is reverted. A revert that was reverted and restored counts from its restoring."""
     reverts = (revert for revert in list_stated_reverts(pull, state) if is_merged_revert(revert, state))
     times = (max(_get_merge_time(revert, state), _get_revert_time(revert, state)) for revert in reverts)
     return max(times, default=Instant(0))

@@ -117,7 +117,7 @@ def _list_repos_of_unticked_entry(entry: PlanEntry, listing: PlanEntryListing) -
 def _find_orderable_parts(plan: IssueId, graph: GraphForPlanSequence) -> LinkedItems:
     """Return the parts of ``plan`` whose order its description may set.
 
-    These are all parts if the description's writer has triage rights, and otherwise only those whose mention
+    These are all parts if the description's writer has triage access, and otherwise only those whose mention
     in it is confirmed.
     """
     statement = graph.state.statements.get(Origin(plan))
