@@ -94,7 +94,8 @@ def list_entry_controls(entry: Entry, viewer: Viewer) -> list[Control]:
             return [_build_control(Operation.END_RECURRING_CHANGE, item, viewer)]
         case NeedKind.STALLED:
             return [*iter_turn_controls(entry.turns[0], viewer)]
-    return []
+        case _:
+            return []
 
 
 def list_signal_controls(signal: AwarenessSignal, viewer: Viewer) -> list[Control]:
@@ -120,6 +121,8 @@ def _iter_signal_remedies(signal: AwarenessSignal, viewer: Viewer) -> Iterator[C
             yield _build_control(Operation.SILENCE_FOR_GOOD, item, viewer, rule=signal.rule.value, for_good="yes")
         case AwarenessRuleId.UNAPPROVED:
             yield _build_control(Operation.APPROVE_TEXT, item, viewer)
+        case _:
+            pass
 
 
 def _iter_fault_controls(signal: AwarenessSignal, viewer: Viewer) -> Iterator[Control]:
