@@ -73,6 +73,7 @@ _NO_PROSE = re.compile(
     r"`[^`\n]*`|\]\([^)]*\)|<[^>\n]*>|%\(\w+\)s|\{\w[^{}]*\}"  # code, a link's target, a tag, a placeholder
     r"|/?ecos(-bot)? (help )?(adopt|orders)\b|[\w-]*([_/=]|\.(?=\w)|--)[\w./=-]*"  # a command, a name, an option
     r"|^\s*[a-z]+:(?= [\[{\"~-]| \w+$|$)"  # a key in a sample of YAML
+    r"|\[[\w-]+(\|[\w-]+)+\]"  # the choices in a usage
     r'|"\w+":'  # a key in a sample of JSON
 )
 _JINJA = re.compile(r"\{\{.*?\}\}|\{%.*?%\}|\{#.*?#\}", re.DOTALL)
