@@ -94,8 +94,8 @@ def render_reason(
 
 def _quote_spans(spans: Iterable[Span], words: TextLookup, language: Language) -> Markdown:
     """Quote the first few ``spans`` as code. A span whose text was erased is left out."""
-    quotes = ((words(span.text) or "")[span.start : span.end] for span in spans)
-    visible_quotes = map(strip_hidden_text, quotes)
+    texts = ((words(span.text) or "")[span.start : span.end] for span in spans)
+    visible_quotes = map(strip_hidden_text, texts)
     quotes = [Markdown(quote_as_code(quote)) for quote in dict.fromkeys(visible_quotes) if quote]
     return TEXTS[language].some(names=Markdown(", ").join(quotes[:MAX_NAMED_ITEMS]), more=len(quotes[MAX_NAMED_ITEMS:]))
 

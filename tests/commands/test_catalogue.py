@@ -80,7 +80,7 @@ def test_help_names_options_needing_a_higher_permission_than_their_command() -> 
     assert not docs.permission.is_at_least(AUTO_UPDATE_PERMISSION)
     assert (
         docs.render_permission_note()
-        == f"`--auto-update`, `--tick` and `--stop` need {AUTO_UPDATE_PERMISSION.name.lower()} rights"
+        == f"`--auto-update`, `--tick` and `--stop` need {AUTO_UPDATE_PERMISSION.name.lower()} access"
     )
 
 

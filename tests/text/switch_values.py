@@ -10,11 +10,14 @@ from typing import get_args, get_type_hints
 from bot.basics.vocabulary import CheckLevel, ItemState, PinKind, PinStage, Relation
 from bot.crews.item_results import PlanItemStatus
 from bot.crews.split_draft import LeftOutKind
+from bot.dashboard.controls import RAISABLE_LIMITS, Operation
 from bot.dashboard.graphs.drawing import EdgeStyle
 from bot.dashboard.home.needs import NEED_GROUPS
 from bot.dashboard.home.rows import PlanRisk
+from bot.dashboard.issue.links import LinkSource
 from bot.dashboard.review.diff_data import DiffScope, FoldReason, Omission
 from bot.dashboard.review.feedback.rows import FeedbackRow
+from bot.dashboard.review.warning_controls import WarningOperation
 from bot.dashboard.runs.rows import RunState
 from bot.dashboard.runs.transcript import Completeness
 from bot.features.agents.claims.barriers import AgentBarrier
@@ -79,6 +82,7 @@ from bot.state.feature_tables.repairs import RepairReason
 from bot.state.feature_tables.suggestions import ModelVerdict
 from bot.state.native_relations import MIRROR_FAILURES, MIRRORED_RELATIONS
 from bot.state.relation_limits import MAX_RELATIONS_PER_ISSUE
+from bot.work.breakdown import Place
 from bot.work.closing import IssueClosingOutcome
 from bot.work.reasons import STATUS_BY_REASON, ReasonKind, WorkStatus
 from bot.work.revert_states import RevertState
@@ -264,6 +268,11 @@ WALKS: dict[str, Iterable[str]] = {
     "actions.html:profiles:profile.paused": PROFILE_FAULTS,
     "actions.html:state:run.state": get_args(RunState),
     "activities.html:now:activity.kind": get_args(ActivityKind),
+    "controls.html:raise_limit:limit": RAISABLE_LIMITS,
+    "controls.html:show:operation": Operation,
+    "issue/links.html:source:one.how": list_literals(LinkSource, "how"),
+    "plan/lines.html:open_count:place": Place,
+    "review/warning_controls.html:show:control.operation": get_args(WarningOperation.__value__),
     "graphs.html:figure:edge.kind": list_literals(EdgeStyle, "kind"),
     "home.html:plan_of_people:master.risk": PlanRisk,
     "issue/starting.html:split_progress:progress.stage": DraftStage,
@@ -332,7 +341,9 @@ TRUE_FOR_ALL: dict[str, str] = {
     "activity.html::event.type": "it prints the value",
     "activity.html:details:type": "it prints who has acted",
     "macros.html:merge_stage:stage": "any other stage means that it is not merged",
-    "related.html::issue.reason": "a plan that is not linked is only likely",
+    "issue/links.html:change:notice.change": "a link that was not rejected was made or removed",
+    "plan/board.html::place": "the counted work has its status as its heading",
+    "signals.html:draft:row.purpose": "only the issues of a split have a page of their own",
     "replicas.html::group.engine": "each member is a replica",
     "review/diff.html:file_badges:file.status": "two of GitHub's statuses add a badge",
     "session.html::status": "a session is open, or it is not",

@@ -43,7 +43,8 @@ class LabelNames:
     async def _fetch_names(self, item: IssueId) -> tuple[str, ...]:
         state = self._parts.state
         repository = state.repositories.get(item.repo)
-        if repository is None or repository.installation is None:
+        ref = get_issue_ref(state, item)
+        if ref is None or repository is None or repository.installation is None:
             return ()
-        call = reader.build_item_call(repository.installation, get_issue_ref(state, item))
+        call = reader.build_item_call(repository.installation, ref)
         return reader.read_label_names(await self._parts.calls.ports.github.send(call))

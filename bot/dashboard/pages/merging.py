@@ -132,9 +132,8 @@ async def _show_merge(viewer: Viewer, request: Request) -> MergePage:
     summary = described.summary
     can_close = summary is not None and summary.can_close
     has_running_step = any(step.state is MergeStepState.RUNNING for row in described.request for step in row.steps)
-    warnings = [
-        (find_item_by_path(viewer, row.item.replace("#", "/")), FindingKind(row.kind)) for row in described.warnings
-    ]
+    kinds = {kind.value: kind for kind in FindingKind}
+    warnings = [(find_item_by_path(viewer, row.item.replace("#", "/")), kinds[row.kind]) for row in described.warnings]
     card = await build_stage_card(viewer, request.parts, item)
     return {
         "stage": card.stage,

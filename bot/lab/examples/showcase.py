@@ -121,8 +121,8 @@ async def load(stage: DemoRun, acts: Sequence[StoryAct]) -> GuidedPlan | None:
     stage.clock.run()
     if guided:
         await guided.propose()
-        draft = guided.find_draft()
-        page = f"/drafts/{draft}" if draft else "/"
+        draft_id = guided.find_draft()
+        page = f"/drafts/{draft_id}" if draft_id else "/"
         start = [replace(START, address=f"{stage.run.dashboard}/sign-in?next={page}")]
     world.tour = Tour((*start, plan, gate, draft, dashboard))
     return guided

@@ -27,12 +27,17 @@ ROOT = Path(__file__).parents[3]
 FILES = sorted((ROOT / "bot").rglob("texts.en.md"))
 UNSTARTED = UnstartedChecks((HOSTILE,), HOSTILE)
 REPAIRS = tuple(
-    {"is_promised": is_promised, "is_by_script": is_by_script, "other_way": HOSTILE}
-    for is_promised, is_by_script in ((True, True), (True, False), (False, False))
+    {"is_promised": is_promised, "is_by_script": is_by_script, "command": command, "other_way": HOSTILE}
+    for is_promised, is_by_script, command in (
+        (True, True, ""),
+        (True, False, ""),
+        (False, False, ""),
+        (False, False, HOSTILE),
+    )
 )
 MERGED_CHANGE = dict.fromkeys(("number", "before", "after"), HOSTILE)
 CHOSEN: dict[str, tuple[object, ...]] = {
-    **{f"{macro}.repair": REPAIRS for macro in ("stage", "who_resolves", "script_outdated")},
+    **{f"{macro}.repair": REPAIRS for macro in ("stage", "who_resolves", "script_outdated", "fix_by_hand")},
     **{f"{macro}.reason": tuple(GitHubOnly) for macro in ("merge_on_github", "merge_on_github_later")},
     **{f"{macro}.changes": ([MERGED_CHANGE],) for macro in ("revert_issue_body", "revert_summary")},
     "state": ("open",),
