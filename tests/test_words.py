@@ -1,4 +1,4 @@
-"""The words with one meaning in code name classes, functions and modules only in the places that own them."""
+"""A word with one meaning names code only in the places that own it, and no text has a retired word."""
 
 import re
 from collections.abc import Iterator
@@ -6,6 +6,7 @@ from functools import cache
 
 import pytest
 
+from tests.text.retired_words import iter_retired_words, list_uses
 from tests.tidy_harness import ROOT
 
 PLACES: dict[str, tuple[str, ...]] = {
@@ -27,6 +28,7 @@ PLACES: dict[str, tuple[str, ...]] = {
         "work/",
     ),
     "finding": (
+        "dashboard/review/",
         "features/agents/repairs/findings.py",
         "features/agents/split/plan_feedback/planning.py",
         "features/agents/tools/findings.py",
@@ -130,6 +132,23 @@ def test_each_place_of_a_word_still_uses_it(word: str) -> None:
 @pytest.mark.parametrize("word", OTHER_MEANINGS)
 def test_common_word_names_nothing_where_it_would_have_another_meaning(word: str) -> None:
     assert [f"{path}: {name}" for path, name in iter_uses(word) if path.startswith(OTHER_MEANINGS[word])] == []
+
+
+@pytest.mark.parametrize("path", ["bot", "docs", "README.md", "SECURITY.md"])
+def test_no_text_has_a_retired_word(path: str) -> None:
+    assert list_uses(path) == []
+
+
+@pytest.mark.parametrize(
+    ("text", "count"),
+    [
+        ("Your remark goes to the operator.", 2),
+        ("It is worth a look: run `ecos orders`, or open ledger.sqlite.", 0),
+        ("The round of Monday was skipped.", 1),
+    ],
+)
+def test_retired_word_is_found_in_prose_but_not_in_a_released_name(text: str, count: int) -> None:
+    assert len([*iter_retired_words(text)]) == count
 
 
 def test_only_a_library_or_a_comment_is_pinned() -> None:

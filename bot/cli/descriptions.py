@@ -14,7 +14,7 @@ USAGES = {
     "approve": "[DRAFT]",
     "reject": "[DRAFT] [REASON]",
     "stop": "ITEM",
-    "repair": "ITEM [FEEDBACK]",
+    "repair": "ITEM [TEXT]",
     "plan": "ITEM",
     "track": "ITEM",
     "untrack": "ITEM",
@@ -73,7 +73,7 @@ DESCRIPTIONS = {
     "repair": """
         Have an agent repair ITEM, a pull request or one of its issues.
 
-        FEEDBACK says what the agent should change. If ITEM is a plan, its planner sends that to the issues
+        TEXT is your feedback: what should change. If ITEM is a plan, its planner sends that to the issues
         concerned, drafts new issues, or replies.
 
         On a pull request that a person opened, the agent also resolves conflicts and fixes what newly fails, in one

@@ -7,7 +7,7 @@ from bot.basics.vocabulary import IssueId, RepoId
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import find_closing_items, list_issues_closed_by
 from bot.state.feature_tables.drops import DROPS
-from bot.state.feature_tables.plan_feedback import WISHES, PlanFeedback, may_grow_by_plan_feedback
+from bot.state.feature_tables.plan_feedback import PLAN_FEEDBACK, PlanFeedback, may_grow_by_plan_feedback
 from bot.state.feature_tables.pushed_commits import list_commits_pushed_to_pull
 from bot.state.feature_tables.repair_causes import takes_feedback
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
@@ -64,7 +64,7 @@ def map_commits_for_planner(plan: IssueId, state: State) -> dict[RepoId, str]:
 
 def list_plan_feedback_above(pulls: Iterable[IssueId], state: State) -> list[tuple[IssueId, PlanFeedback]]:
     """List the wishes for the plans that ``pulls`` do work of, each after its plan."""
-    table = WISHES.of(state)
+    table = PLAN_FEEDBACK.of(state)
     if not table:
         return []
     work = build_work_for_readers(state, None)

@@ -14,7 +14,7 @@ from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.consent import NOTED_REQUESTS, WORK_CONSENTS, Consent, RequestKind, WorkRequest
 from bot.state.feature_tables.holds import find_unsettled_question
 from bot.state.feature_tables.merges import find_merge_request
-from bot.state.feature_tables.plan_feedback import WISHES
+from bot.state.feature_tables.plan_feedback import PLAN_FEEDBACK
 from bot.state.feature_tables.recurring_changes import RECURRING_CHANGES, RecurringChange
 from bot.state.feature_tables.repair_causes import list_open_repair_requests
 from bot.state.feature_tables.repairs import is_agent_pull
@@ -186,7 +186,7 @@ def _list_words_beside_task(issue: IssueId, work: WorkModel) -> list[WorkRequest
 
 def _list_plan_feedback(issue: IssueId, state: State) -> Iterator[WorkRequest]:
     """Yield the feedback on plans that the next agent of ``issue`` reads with its task."""
-    for plan, plan_feedback in WISHES.of(state).items():
+    for plan, plan_feedback in PLAN_FEEDBACK.of(state).items():
         for feedback in plan_feedback:
             if issue in (*feedback.pending, *feedback.unbegun):
                 request = _build_request(RequestKind.FEEDBACK, feedback.by, feedback.written, plan, state)

@@ -353,7 +353,7 @@ def test_piped_status_keeps_its_figures_and_says_where_they_are_explained(ecos: 
     explanation = ecos("status", "--help").out
 
     assert "  help        `ecos status --help` explains these figures" in lines
-    for word in ("undecided", "parked", "batched", "policy", "entry", "term"):
+    for word in ("undecided", "parked", "batched", "config", "entry", "term"):
         assert f'"{word}"' in explanation
         assert sum(f" {word}" in line for line in lines) == 1
 

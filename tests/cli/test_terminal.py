@@ -212,4 +212,4 @@ def test_open_task_is_not_shown_as_done_when_ticked_task_has_same_title(
     screen.show_roll_up({**plan, **counts, "total": 2, "activity": "live", "work": work, "indirect": False})
 
     rows = [line.split() for line in capsys.readouterr().out.splitlines()[-2:]]
-    assert rows == [["no", "issue", "Test"], ["done", "Test"]]
+    assert rows == [["not", "filed", "yet", "Test"], ["done", "Test"]]

@@ -32,7 +32,7 @@ Write a command on a line of its own, in a comment on an issue or pull request. 
 | follow a [plan](../concepts.md#plan-and-master-issue) | [`track`](#track), [`status`](#status), [`ready`](#ready) |
 | [link](../concepts.md#link) items | [`link`](#link), [`unlink`](#unlink), [`why`](#why) |
 | compare a plan with its work | [`docs --link-theory`](#docs) |
-| get a [proposal](../concepts.md#draft) of issues, and accept it | [`split`](#split), [`approve`](#approve) |
+| get a [draft](../concepts.md#draft) of issues, and accept it | [`split`](#split), [`approve`](#approve) |
 | steer the agents | [`run`](#run), [`repair`](#repair), [`stop`](#stop) |
 | review and merge | [`plan`](#plan), [`merge`](#merge) |
 | take something back | [`undo`](#undo), [`revert`](#revert) |
@@ -54,7 +54,7 @@ happens, see [the usual causes](#if-a-command-gets-no-reply).
 
 Most of these commands also work [on the terminal](terminal.md), as in `ecos status 'api#12'`. Run them on the
 machine where the bot runs; there they need no role on GitHub. Commands that only read ecos's database, the
-[ledger](../concepts.md#data-folder), also work while the bot is stopped. An [agent](agents.md#add-an-agent)
+[database](../concepts.md#data-folder), also work while the bot is stopped. An [agent](agents.md#add-an-agent)
 on another machine sets `ECOS_URL` and `ECOS_TOKEN` to reach the bot.
 
 In a git checkout, a bare number names an item of that repository, as in `ecos status 12`. ecos takes the
@@ -78,7 +78,7 @@ ecos ignores a command inside a quote, list, table, heading, folded section or c
 contains invisible characters.
 
 When you edit a comment, ecos runs only the command lines that your edit adds or changes. It runs them
-with your rights, even if somebody else wrote the comment.
+with your access, even if somebody else wrote the comment.
 
 ecos replies at most 20 times an hour in one issue or pull request. Beyond that limit, commands that change
 something still work, and ecos shows the result only as a reaction to your comment. When you repeat `status`,
@@ -113,7 +113,7 @@ _RELATIONS = """
 ## Relations
 
 A relation says how two items are linked. Its words are a command by themselves: `/ecos blocked by #12` links
-this item to #12. That does not hold for words that read as an order, such as `close` and `fix`.
+this item to #12. That does not hold for words that read as an instruction, such as `close` and `fix`.
 
 The same words also state a link without any command. They can stand before a colon (`Depends on: #12, api#3`),
 above a list, in a table, or in a sentence about the item itself (`this is blocked by #12`). Case, accents and

@@ -141,7 +141,7 @@ RELEASED_KEYS = {
     "TheoryFact": "id kind words ticked refers under",
     "WorkFact": "id item ref title state relation inverse visibility pull_request body",
     "SplitInstructions": "words earlier unticked",
-    "Proposal": "issues left_out",
+    "SplitDraft": "issues left_out",
     "ProposedIssue": "key repository title body skills needs quote lines",
     "Passage": "first last",
     "LeftOut": "line why",

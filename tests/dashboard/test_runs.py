@@ -8,6 +8,7 @@ import pytest
 from bot.basics.vocabulary import Permission, TextId
 from bot.config.dashboard import AnonymousAccess, DashboardSettings, derive_dashboard_key, format_dashboard_addresses
 from bot.dashboard.actions import FORM_HANDLERS
+from bot.dashboard.issue.link_forms import LINK_FORMS
 from bot.dashboard.web import Dashboard
 from bot.features.agents.claims.hold_facts import AnswerSubmitted
 from bot.lab.sandbox import acts
@@ -72,7 +73,7 @@ def test_user_with_triage_rights_can_stop_and_release_an_agent_run() -> None:
     assert tom.post("/actions/release", **form).status_code == 400, "it would end the agent's claim"
     assert harness.beat(job).stop is None
     sent = tom.send("POST", "/actions/stop", data={**form, "csrf": tom.csrf}, headers={"referer": f"{URL}/runs?a=1"})
-    assert sent.headers["location"] == "/runs?a=1"
+    assert sent.headers["location"].startswith("/runs?a=1#")
     assert harness.beat(job).message == "a person stopped it"
     harness.end(job, AgentAttemptEnding.STOPPED)
     assert [row["state"] for row in tom.json("/runs")["waiting"]["rows"]] == ["stopped"]
@@ -158,7 +159,11 @@ def test_every_form_about_an_issue_or_a_profile_refuses_a_reader_and_logs_nothin
     rita, applied = Visitor(harness, "rita"), harness.state.applied_index
     form = {"item": "gerivdb/WAZAA/31", "profile": PROFILE, "text": "Do it in WAZAA"}
     form |= {"review": form["item"], "remark:{}": "Do it again"}
-    for path in sorted(FORM_HANDLERS.keys() - {"/actions/split-file"}):
+    link = {"text": "FLUENCE#20", "relation": "uses", "link": f"{form['item']} uses gerivdb/FLUENCE/20"}
+    # A similar item must be one that the page offers: test_related.py has its reader.
+    for path in sorted(LINK_FORMS.keys() - {"/actions/similar"}):
+        assert rita.post(path, **form | link).status_code == 403, path
+    for path in sorted(FORM_HANDLERS.keys() - {"/actions/split-file", *LINK_FORMS}):
         assert rita.post(path, **form).status_code in (403, 404), path
     for name in ("remarks", "save-remarks", "viewed", "read", "drop"):
         assert rita.post(f"/actions/{name}", **form).status_code == 403, name

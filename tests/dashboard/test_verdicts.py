@@ -92,9 +92,7 @@ def test_only_the_command_with_old_failures_is_qualified_and_a_caveat_of_the_run
     printed = capsys.readouterr().out
     page = Visitor(night, "anna").html(night.path)
     for shown in (printed, page, night.description):
-        passed, _, excused = shown.partition("command passed")[2].partition(
-            "apart from failures that the base branch has"
-        )
+        passed, _, excused = shown.partition(" passed:")[2].partition("apart from failures that the base branch has")
         assert ("mypy" in passed, "pytest" in passed, "pytest" in excused) == (True, False, True)
     for shown in (printed, page, night.description):
         assert shown.count("another command already fails") == 1

@@ -62,7 +62,7 @@ ALLOWED_READS: dict[str, set[str]] = {
         "REPAIRS",
         "REQUEST_WAITS",
         "SESSIONS",
-        "WISHES",
+        "PLAN_FEEDBACK",
     },
     "upkeep": {"AGENTS", "BRANCHES", "CI_RUNS", "CLAIMS", "MARKS", "MERGE_REQUESTS", "REPAIRS", "PUSHED_COMMITS"},
 }

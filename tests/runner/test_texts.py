@@ -52,7 +52,7 @@ def test_pull_request_title_neutralizes_issue_references_mentions_and_skip_ci(ti
     assert render_pull_title(job(title)) == render_commit_subject(job(title)) == shown
 
 
-@pytest.mark.parametrize(("language", "words"), [("en", "command passed"), ("fr", "a réussi")])
+@pytest.mark.parametrize(("language", "words"), [("en", "commands passed"), ("fr", "commandes ont réussi")])
 def test_pull_request_description_ends_with_closes_and_depends_on_trailers(language: str, words: str) -> None:
     body = render_pull_description(job("Closes #9", language), Report(profile="claude", tests=["make test"]))
 

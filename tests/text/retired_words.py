@@ -72,6 +72,7 @@ The pages for contributors use the names in the code, and the upgrade steps thos
 _NO_PROSE = re.compile(
     r"`[^`\n]*`|\]\([^)]*\)|<[^>\n]*>|%\(\w+\)s|\{\w[^{}]*\}"  # code, a link's target, a tag, a placeholder
     r"|/?ecos(-bot)? (help )?(adopt|orders)\b|[\w-]*([_/=]|\.(?=\w)|--)[\w./=-]*"  # a command, a name, an option
+    r"|^## (adopt|orders)$|\[(adopt|orders)\b"  # the heading of a command, and a link to it
     r"|^\s*[a-z]+:(?= [\[{\"~-]| \w+$|$)"  # a key in a sample of YAML
     r"|\[[\w-]+(\|[\w-]+)+\]"  # the choices in a usage
     r'|"\w+":'  # a key in a sample of JSON

@@ -65,6 +65,7 @@ async def _handle_confirmation(viewer: Viewer, request: Request) -> str:
 
 async def _handle_unlink(viewer: Viewer, request: Request) -> str:
     link = _find_form_link(viewer, request)
+    await _require_linking_item(link, viewer)
     audience = viewer.audience
     if link in audience.list_visible_links(link.source, confirmed=False):  # A second click finds it removed.
         answers = await _give_link_command("unlink", link, viewer, request)

@@ -219,7 +219,7 @@ async def describe_change(query: Mapping[str, str], viewer: Viewer) -> ChangeNot
         link = parse_link(query.get("link", ""), viewer)
     except NotFound:
         return None
-    if not _does_change_hold(change, link, viewer) or (name := await offer_link(link, viewer)) is None:
+    if not _is_change_in_effect(change, link, viewer) or (name := await offer_link(link, viewer)) is None:
         return None
     audience = viewer.audience
     return {
@@ -233,7 +233,7 @@ async def describe_change(query: Mapping[str, str], viewer: Viewer) -> ChangeNot
     }
 
 
-def _does_change_hold(change: LinkChange, link: Link, viewer: Viewer) -> bool:
+def _is_change_in_effect(change: LinkChange, link: Link, viewer: Viewer) -> bool:
     audience = viewer.audience
     if link in audience.list_visible_links(link.source):
         return change is LinkChange.LINKED

@@ -105,8 +105,8 @@ def _iter_ranked_candidates(filters: ItemFilters, parts: BotParts, viewer: Viewe
     for term in terms:
         by_title = titles.find_matching_items(term, by_title)
     if named:
-        yield from _iter_in_order([item for item in by_title if item.id in named])
-    yield from (item for item in _iter_in_order(by_title) if item not in named)
+        yield from _iter_by_rank([item for item in by_title if item.id in named])
+    yield from (item for item in _iter_by_rank(by_title) if item not in named)
     if not terms:
         return
     found = {item.id for item in by_title}
@@ -115,10 +115,10 @@ def _iter_ranked_candidates(filters: ItemFilters, parts: BotParts, viewer: Viewe
         in_title = {item.id for item in titles.find_matching_items(term, matches)}
         described = zip(matches, parts.get_shared(DescriptionCache).read_words(matches), strict=True)
         matches = [item for item, words in described if term.word in words or item.id in in_title]
-    yield from _iter_in_order(matches)
+    yield from _iter_by_rank(matches)
 
 
-def _iter_in_order(items: Sequence[ItemSnapshot]) -> Iterator[IssueId]:
+def _iter_by_rank(items: Sequence[ItemSnapshot]) -> Iterator[IssueId]:
     """Yield the open ``items`` and then the others, each with the last changed first."""
     for is_open in (True, False):
         heap = [

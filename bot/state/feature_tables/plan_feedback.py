@@ -71,7 +71,7 @@ class PlanFeedback(Record):
         return self.stage is PlanFeedbackStage.UNANSWERED or bool(self.missed)
 
 
-WISHES = FeatureTable("wishes", IssueId, tuple[PlanFeedback, ...], whole=True, carried=prefer_new_item_row)
+PLAN_FEEDBACK = FeatureTable("wishes", IssueId, tuple[PlanFeedback, ...], whole=True, carried=prefer_new_item_row)
 """The feedback on each plan, oldest first. Feedback on an issue without a pull request is kept under that issue."""
 
 
@@ -88,14 +88,14 @@ class PlanFeedbackNoted(Fact):
             feedback.key: feedback for feedback in list_plan_feedback(self.item, branch)
         }
         by_key[self.key] = self.wish
-        WISHES.put(branch, self.item, tuple(filter(None, by_key.values())), index)
+        PLAN_FEEDBACK.put(branch, self.item, tuple(filter(None, by_key.values())), index)
 
     def describe(self, log: LogFormatter) -> str:
         return f"feedback for {log.format_item(self.item)}: {self.wish.stage if self.wish else 'forgotten'}"
 
 
 def list_plan_feedback(plan: IssueId, state: State) -> tuple[PlanFeedback, ...]:
-    return WISHES.of(state).get(plan, ())
+    return PLAN_FEEDBACK.of(state).get(plan, ())
 
 
 def list_early_feedback(issue: IssueId, state: State) -> list[PlanFeedback]:

@@ -103,7 +103,7 @@ class Repair(Command):
 
 @kind("wish-typed")
 class PlanFeedbackTyped(FeatureDetail):
-    """The instructions for a repair that were typed in ``ecos repair ITEM WORDS`` or on the dashboard.
+    """The instructions for a repair that were typed in ``ecos repair ITEM TEXT`` or on the dashboard.
 
     They are stored as a text of their own, since no comment contains them.
     """

@@ -12,7 +12,7 @@ from bot.record.detail import FeatureDetail
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.record.text import TextLookup
-from bot.state.feature_tables.plan_feedback import WISHES, PlanFeedback, PlanFeedbackNoted, list_plan_feedback
+from bot.state.feature_tables.plan_feedback import PLAN_FEEDBACK, PlanFeedback, PlanFeedbackNoted, list_plan_feedback
 from bot.state.model import State
 from bot.state.views import get_issue_ref
 from bot.state.visibility import may_readers_know, may_show_code
@@ -73,7 +73,7 @@ def find_plan_feedback_of_request(request_key: str, state: State) -> tuple[Issue
     """Return the plan, the feedback and its recipient, if a request for a repair is from feedback."""
     found = (
         (plan, feedback, recipient)
-        for plan, plan_feedback in WISHES.of(state).items()
+        for plan, plan_feedback in PLAN_FEEDBACK.of(state).items()
         for feedback in plan_feedback
         for recipient in feedback.recipients
         if format_request_key(feedback, recipient) == request_key

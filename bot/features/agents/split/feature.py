@@ -23,7 +23,7 @@ from bot.orchestrator.inputs.admission import REPOSITORY_KEEPERS
 from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.approvals import PLAN_APPROVERS
 from bot.state.feature_tables.batches import BATCH_ISSUES, PLANS_BEING_FILED
-from bot.state.feature_tables.plan_feedback import WISHES
+from bot.state.feature_tables.plan_feedback import PLAN_FEEDBACK
 from bot.state.feature_tables.plans import FILED_LINES
 
 _PURPOSE = PurposeDefinition(
@@ -42,7 +42,7 @@ FEATURE = Feature(
         FILED_LINES,
         FILED_PASSAGES,
         STORED_FILES,
-        WISHES,
+        PLAN_FEEDBACK,
         BATCH_ISSUES,
         PLANS_BEING_FILED,
     ),

@@ -10,7 +10,7 @@ from bot.features.agents.repairs.plan_feedback import (
 from bot.features.agents.tools.comment_handover import CommentHandover
 from bot.messaging.events.formats import format_timestamp
 from bot.runner_api.agent_tools import PlanComment
-from bot.state.feature_tables.plan_feedback import WISHES, PlanFeedback
+from bot.state.feature_tables.plan_feedback import PLAN_FEEDBACK, PlanFeedback
 from bot.state.own_texts import read_words_for_agent
 from bot.state.visibility import may_show_code
 from bot.text.hidden_text import mark_block_quotes_as_untrusted, strip_hidden_text
@@ -19,7 +19,7 @@ from bot.text.hidden_text import mark_block_quotes_as_untrusted, strip_hidden_te
 def list_early_plan_feedback(caller: Caller, issue: IssueId, handover: CommentHandover) -> list[PlanComment]:
     """List the wishes that belong to the task of ``issue``, the newest first. Feedback on it is feedback too."""
     entries = list[PlanComment]()
-    for plan, plan_feedback in sorted(WISHES.of(caller.state).items()):
+    for plan, plan_feedback in sorted(PLAN_FEEDBACK.of(caller.state).items()):
         for feedback in reversed(plan_feedback):
             if issue in (*feedback.pending, *feedback.unbegun) and (words := _read_plan_feedback(caller, feedback)):
                 words += describe_other_recipients(feedback, issue, caller.state)

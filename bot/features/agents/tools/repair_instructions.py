@@ -1,4 +1,4 @@
-"""Gives an agent the instructions of ``/ecos repair WORDS`` commands that it would not find on the pull request."""
+"""Gives an agent the instructions of ``/ecos repair TEXT`` commands that it would not find on the pull request."""
 
 from collections.abc import Iterable, Mapping, Sequence
 

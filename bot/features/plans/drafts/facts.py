@@ -32,7 +32,7 @@ from bot.record.log_text import LogFormatter, format_provenance
 from bot.record.text import Place, Span
 from bot.state import graph
 from bot.state.feature_tables.approvals import DescriptionEdit
-from bot.state.feature_tables.plan_feedback import WISHES, PlanFeedbackStage, list_plan_feedback
+from bot.state.feature_tables.plan_feedback import PLAN_FEEDBACK, PlanFeedbackStage, list_plan_feedback
 from bot.state.feature_tables.plans import withdraw_passages_of_draft
 from bot.state.feature_tables.sessions import SESSIONS
 from bot.state.fold.erasing import convert_origin_to_place
@@ -403,7 +403,7 @@ def _end_proposed_plan_feedback(branch: State, draft: Draft, fact: DraftEnded, i
         else feedback
         for feedback in plan_feedback
     )
-    WISHES.put(branch, draft.item, tuple(updated), index)
+    PLAN_FEEDBACK.put(branch, draft.item, tuple(updated), index)
 
 
 def mark_sources_handled(branch: State, draft: Draft, index: Index, *, still_pending: bool = False) -> None:

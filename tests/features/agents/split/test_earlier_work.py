@@ -123,7 +123,7 @@ def test_wait_for_a_plan_of_agents_offers_an_addition_unless_it_is_the_same_plan
     for item in (night.plan, *night.issues, *night.pulls.values()):
         needs = {"N1": [night.get_item_id(item)]}
         (wait,) = describe_waits(needs, [], view(night), is_proposed=True)
-        assert f"`ecos repair '{night.plan}' WORDS`" in wait
+        assert f"`ecos repair '{night.plan}' TEXT`" in wait
     needs = {"N1": map(night.get_item_id, night.issues)}
     assert describe_waits(needs, [night.get_item_id(night.plan)], view(night), is_proposed=True) == []
 
@@ -136,7 +136,7 @@ def test_proposal_warns_of_an_unmerged_plan_that_its_sentence_names_and_no_issue
     plans = [night.get_item_id(name)]
 
     (warning,) = describe_waits({"N1": []}, plans, view(night), is_proposed=True)
-    assert f"`ecos repair '{night.plan}' WORDS`" in warning
+    assert f"`ecos repair '{night.plan}' TEXT`" in warning
     assert remove_waits(warning) == ""
     (wait,) = describe_waits({"N1": [night.get_item_id(night.issues[0])]}, plans, view(night), is_proposed=True)
     assert "N1 waits" in wait

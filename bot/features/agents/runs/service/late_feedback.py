@@ -17,7 +17,7 @@ from bot.state.feature_tables.attempts import AGENT_RUNS, Run
 from bot.state.feature_tables.bookings import AttemptBooking
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.comment_receipts import get_receipt, name_comment_version, name_plan_feedback_version
-from bot.state.feature_tables.plan_feedback import WISHES
+from bot.state.feature_tables.plan_feedback import PLAN_FEEDBACK
 from bot.state.feature_tables.repair_causes import list_open_repair_requests, list_postponed_requests
 from bot.state.model import State
 
@@ -66,7 +66,7 @@ def _has_late_request(pull: IssueId, booking: AttemptBooking, run: Run, state: S
 def _has_late_plan_feedback(caller: Caller, item: IssueId, known: Container[str]) -> bool:
     return any(
         name_plan_feedback_version(feedback) not in known
-        for plan_feedback in WISHES.of(caller.state).values()
+        for plan_feedback in PLAN_FEEDBACK.of(caller.state).values()
         for feedback in plan_feedback
         if item in feedback.pending and read_span(feedback.words, caller.get_stored_text)
     )

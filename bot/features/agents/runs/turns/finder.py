@@ -24,7 +24,7 @@ from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, ClaimStage
 from bot.state.feature_tables.holds import find_unconfirmed_no_change
 from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS
 from bot.state.feature_tables.merges import find_merge_request, is_awaiting_merge
-from bot.state.feature_tables.plan_feedback import WISHES, list_plan_feedback, may_grow_by_plan_feedback
+from bot.state.feature_tables.plan_feedback import PLAN_FEEDBACK, list_plan_feedback, may_grow_by_plan_feedback
 from bot.state.feature_tables.repair_causes import find_pull_to_repair
 from bot.state.feature_tables.repairs import get_repair_state, is_taken_by_person
 from bot.state.feature_tables.run_requests import find_script
@@ -102,7 +102,7 @@ class TurnFinder:
     def growing_plans(self) -> set[IssueId]:
         """The plans whose shared run will get another commit by itself, or after an answer."""
         members = SHARED_RUN_MEMBERS.of(self._state)
-        plans = {plan for plan in WISHES.of(self._state) if may_grow_by_plan_feedback(plan, self._state)}
+        plans = {plan for plan in PLAN_FEEDBACK.of(self._state) if may_grow_by_plan_feedback(plan, self._state)}
         plans |= self.items_being_filed.intersection(member.plan for member in members.values())
         for issue in self.asked_work:
             plan = members[issue].plan if issue in members else self.joint_runs.find_plan(issue)

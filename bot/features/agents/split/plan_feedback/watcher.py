@@ -13,7 +13,7 @@ from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
 from bot.record.text import read_span
 from bot.state.feature_tables.plan_feedback import (
-    WISHES,
+    PLAN_FEEDBACK,
     PlanFeedback,
     PlanFeedbackStage,
     list_plan_feedback,
@@ -112,6 +112,6 @@ class PlanFeedbackWatcher(FeatureWorker):
 def _list_plans_with_open_feedback(state: State) -> list[IssueId]:
     return sorted(
         plan
-        for plan, plan_feedback in WISHES.of(state).items()
+        for plan, plan_feedback in PLAN_FEEDBACK.of(state).items()
         if may_grow_by_plan_feedback(plan, state) or any(feedback.pending for feedback in plan_feedback)
     )

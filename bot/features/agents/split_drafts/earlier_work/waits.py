@@ -52,7 +52,7 @@ def describe_waits(
 
 def _format_plan_feedback_command(plan: IssueId, audience: Audience) -> str:
     name = audience.render_short_name(plan)
-    return f"/ecos repair {name} WORDS" if audience.where else f"ecos repair '{name}' WORDS"
+    return f"/ecos repair {name} TEXT" if audience.where else f"ecos repair '{name}' TEXT"
 
 
 def _find_named_plans(plan: IssueId, audience: Audience) -> set[IssueId]:
