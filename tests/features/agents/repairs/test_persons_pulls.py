@@ -137,7 +137,7 @@ def test_plain_comment_answers_no_question_and_stop_calls_the_repair_off():
     desk.settle()
     desk.comment_and_settle("anna", PULL, "I will do it myself.")
     assert desk.next().job is None
-    assert "/ecos repair TEXT" in Visitor(desk, "anna").html(f"/issues/gerivdb/WAZAA/{NUMBER}")
+    assert "/actions/answer" in Visitor(desk, "anna").html(f"/issues/gerivdb/WAZAA/{NUMBER}")
     desk.comment_and_settle("anna", PULL, "/ecos stop")
     assert find_open_question(desk.pull, desk.state) is None
     assert desk.next().job is None

@@ -136,7 +136,7 @@ def test_texts_of_a_private_blocker_reach_the_prompt_only_with_share_code(is_sha
 
     prompt = read_next_prompt(crew, waiting)
 
-    assert f"joined {pull}" in prompt
+    assert f"part of {pull}" in prompt
     assert [text in prompt for text in ("Adds half()", "Pass cents")] == [is_shared] * 2
 
 
