@@ -35,7 +35,7 @@ COPIED_PASSAGE = compile_lazily(
 """Matches the passages that a split has copied from the plan into an issue."""
 _LINK_OR_FOOTER = compile_lazily(
     r"(?:part of|fait partie de|depends.on|dépend de|blocked by)\W+\S*#[0-9]"
-    r"|The plan (?:says|has the rest)|Le plan dit|This step is for a person",
+    r"|The plan (?:says|has the rest)|Le plan dit|This (?:step is for a person|is a manual task)",
     re.IGNORECASE,
 )
 

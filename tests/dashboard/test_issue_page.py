@@ -7,7 +7,7 @@ import pytest
 
 from bot.dashboard.issue.description import render_github_markdown
 from bot.lab.sandbox import acts
-from tests.dashboard.visitor import Visitor, parse_form_fields
+from tests.dashboard.visitor import Visitor, press
 from tests.features.agents.claims.harness import AgentHarness
 from tests.features.plans.drafts.sectioned import SectionHarness
 from tests.features.plans.suggestions.harness import list_suggested, start_with_plan, suggest
@@ -26,16 +26,6 @@ class SectionPageHarness(AgentHarness, SectionHarness):
 @pytest.fixture
 def harness() -> AgentHarness:
     return AgentHarness()
-
-
-def press(visitor: Visitor, html: str, action: str, **typed: str) -> str:
-    """Send the first form of ``html`` for ``action``. Return the next page from the notice on, where it opens."""
-    response = visitor.post(f"/actions/{action}", **parse_form_fields(html, f"/actions/{action}"), **typed)
-    assert response.status_code == 303, response.text
-    path, _, anchor = response.headers["location"].partition("#")
-    visitor.harness.settle()
-    page = visitor.html(path)
-    return page[page.index(f'id="{anchor}"') :]
 
 
 def list_link_rows(visitor: Visitor, page: str, kind: str = "rows") -> list[tuple[str, str, list[str]]]:

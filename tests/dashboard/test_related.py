@@ -7,8 +7,7 @@ from bot.features.plans.suggestions.answers import SuggestionAnswered
 from bot.lab.sandbox import acts
 from bot.record.link import Link
 from bot.record.payload import Received, TextsErased
-from tests.dashboard.test_issue_page import press
-from tests.dashboard.visitor import Visitor, sign_in_with_key
+from tests.dashboard.visitor import Visitor, press, sign_in_with_key
 from tests.features.agents.claims.harness import AgentHarness
 
 pytestmark = pytest.mark.slow

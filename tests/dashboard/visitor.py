@@ -105,3 +105,13 @@ def parse_form_fields(page: str, action: str) -> dict[str, str]:
     form = re.findall(f'action="{action}">(.*?)</form>', page, re.DOTALL)[0]
     fields = re.findall('type="hidden" name="(.*?)" value="(.*?)"', form)
     return {name: unescape(value) for name, value in fields if name != "csrf"}
+
+
+def press(visitor: Visitor, html: str, action: str, **typed: str) -> str:
+    """Send the first form of ``html`` for ``action``. Return the next page from the notice on, where it opens."""
+    response = visitor.post(f"/actions/{action}", **parse_form_fields(html, f"/actions/{action}"), **typed)
+    assert response.status_code == 303, response.text
+    path, _, anchor = response.headers["location"].partition("#")
+    visitor.harness.settle()
+    page = visitor.html(path)
+    return page[page.index(f'id="{anchor}"') :]

@@ -25,6 +25,17 @@ def test_who_answered_or_ended_a_hold_is_read_back(language, login):
         assert list_english_lines(f"{answer}\n{ending}".replace("`", "")) == []
 
 
+@pytest.mark.parametrize("language", Language)
+@pytest.mark.parametrize("kind", ["", "not_planned", "needs_no_change", "is_on_pull"])
+def test_each_kind_of_question_is_read_back_and_loses_its_commands_when_it_ends(language, kind):
+    flags = {name: name == kind for name in ("not_planned", "needs_no_change", "is_on_pull")}
+    text = TEXTS[language].question(who=Markdown("`ada`"), quote=Markdown("> UUID"), mentions="", **flags)
+    body = f"{str(text).strip()}\n\n{MARKER}"
+
+    assert (read_question(body).words, read_question(body).not_planned) == ("UUID", kind == "not_planned")
+    assert "/ecos" not in mark_question_ended(body, "Ended.")
+
+
 def test_french_answer_of_an_earlier_release_is_still_read():
     body = f"`operator` a répondu au terminal :\n\n> UUID\n\n{MARKER}"
 

@@ -85,6 +85,7 @@ def selected(outcome: Outcome) -> bool:
 READERS = [
     permission,
     read_item,
+    reader.read_label_names,
     read_comment_body,
     read_repository,
     read_app,

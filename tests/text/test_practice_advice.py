@@ -53,4 +53,4 @@ async def test_silent_model_in_a_practice_is_corrected_by_its_variable():
         model = ModelSettings("openai/small", base_url=f"http://127.0.0.1:{closed.getsockname()[1]}/v1")
         fault = await find_model_fault(model, {DEMO_CONFIG_VARIABLE: "config"})
 
-    assert fault.endswith("correct the address with ECOS_LLM_BASE_URL before you start the practice.")
+    assert fault.endswith("correct the address with ECOS_LLM_BASE_URL before you start the sandbox.")

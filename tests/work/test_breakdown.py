@@ -7,7 +7,7 @@ from collections.abc import Callable
 import pytest
 
 from tests.dashboard.visitor import Visitor
-from tests.work import test_one_count as shapes
+from tests.work import shapes
 from tests.work.plans import PLAN, SELL, STORE, PlanHarness
 
 pytestmark = pytest.mark.slow

@@ -39,7 +39,7 @@ _MIN_WRAPPED_WIDTH = 10
 """The number of characters that a wider column keeps when space is short."""
 _COLUMN_GAP = 2
 """The number of characters between two columns."""
-_COMMAND_HINT = re.compile(r"(?:(?<=To take it back, write )|(?=`/ecos drafts`))`/ecos ([^`]*)`")
+_COMMAND_HINT = re.compile(r"(?:(?<=Undo: )|(?=`/ecos drafts`))`/ecos ([^`]*)`")
 """Matches the ``/ecos`` command in a hint on how to undo something or list drafts, to show it as a shell command."""
 
 

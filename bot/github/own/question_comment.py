@@ -13,8 +13,9 @@ from bot.text.escape import unescape_github_text
 _HEAD_AND_QUOTE = r"\A(?P<head>[^\n]+)\n\n(?P<quote>(?:>[^\n]*\n)+)\n"
 _MARKER = r"<!-- ecos:reply [0-9a-f]+ -->"
 _ENDED_MARKER = " <!-- ecos:ended -->"
-_LAST_LINE = rf"(?:(?P<open>[^\n]*`/ecos (?:release|stop)`[^\n]*)|(?P<ended>[^\n]*){_ENDED_MARKER})"
-_QUESTION = re.compile(rf"{_HEAD_AND_QUOTE}{_LAST_LINE}\n+{_MARKER}")
+_HOW_TO_ANSWER = r"(?:[^\n]+\n){0,3}?[^\n]*`/ecos (?:release|stop)`[^\n]*"
+_LAST_PARAGRAPH = rf"(?:(?P<open>{_HOW_TO_ANSWER})|(?P<ended>[^\n]*){_ENDED_MARKER})"
+_QUESTION = re.compile(rf"{_HEAD_AND_QUOTE}{_LAST_PARAGRAPH}\n+{_MARKER}")
 _ANSWER = re.compile(rf"{_HEAD_AND_QUOTE}{_MARKER}")
 _NAME_IN_BACKTICKS = re.compile(r"`([^`]+)`")
 _OPERATOR_IN_FRENCH = "La personne qui fait tourner ecos"
@@ -56,8 +57,8 @@ def read_question(body: str) -> PostedQuestion | None:
 
 
 def mark_question_ended(body: str, line: str) -> str | None:
-    """Return ``body`` with ``line`` in place of the line that says how to answer, or None if the comment has
-    no such line.
+    """Return ``body`` with ``line`` in place of the paragraph that says how to answer, or None if the comment
+    has none.
     """
     text = body.replace("\r\n", "\n")
     match = _QUESTION.match(text)

@@ -31,7 +31,7 @@ def test_doctor_warns_about_world_readable_key_or_ledger_with_working_fix_comman
     key.chmod(0o600)
     given = {variable: str(key)} if variable else {}
     assert lines(ecos("doctor", "--all", **given).out) == [
-        "ok     files: no other user may read the ledger" + (f" or {key}" if variable else "")
+        "ok     files: no other user may read the database" + (f" or {key}" if variable else "")
     ]
     open_ = key if variable else folder / LEDGER
     open_.chmod(0o644)

@@ -50,16 +50,16 @@ def test_why_command_traces_draft_from_request_to_its_replacement(drafted: Playe
 
     assert in_order(
         told,
-        "anna (admin rights) asked for a draft (link-theory) for docs#8, to be kept up to date",
+        "anna (admin access) asked for a draft (link-theory) for docs#8, to be kept up to date",
         "ecos noted the facts to write it from\n    3 about the plan and 2 about the work",
         "ecos noted its pairs and sentences",
         f"drafted {kept.draft}, resting on 2 items",
-        f"anna (admin rights) approved draft {kept.draft}\n    in thumb:",
+        f"anna (admin access) approved draft {kept.draft}\n    in thumb:",
         f"draft {kept.draft}: the section stands in the body; GitHub answered 200",
         f"anew: {anew.draft}",
         "because what the section rests on had changed",
     )
-    assert "stands by the word of anna (admin rights), for whom it is kept up to date" in why(anew.draft)
+    assert "stands by the word of anna (admin access), for whom it is kept up to date" in why(anew.draft)
 
 
 @pytest.mark.long
@@ -68,7 +68,7 @@ def test_why_command_shows_drafts_model_calls_requester_and_rejection(drafted: P
 
     if "matching answered" in told:  # where CrewAI is set up
         assert in_order(told, "matching answered", "calls of the model: 1, ")
-    assert in_order(told, "tom (triage rights)", "is rejected, by anna (admin rights)")
+    assert in_order(told, "tom (triage access)", "is rejected, by anna (admin access)")
 
 
 @pytest.mark.long

@@ -51,7 +51,7 @@ def test_prompt_shows_a_joined_blocker_with_its_summary_and_all_its_notes(repo):
     prompt = read_next_prompt(crew, waiting)
 
     blocker = f"gerivdb/{crew.issue}"
-    assert f"### {blocker}, joined {pull}, anna" in prompt
+    assert f"### {blocker}, part of {pull}, anna" in prompt
     assert (
         f"### Summary of {blocker}, agent\n\n> Adds half()\n> # Rules\n\n"
         f"### Note on {blocker}, ada, agent\n\n> Rounds down\n\n"
@@ -84,7 +84,7 @@ def test_prompt_has_the_work_within_a_sub_plan_that_the_issues_parent_depends_on
 
     prompt = read_next_prompt(crew, waiting)
 
-    assert all(f"### gerivdb/{issue}, joined {pull}" in prompt for issue in (sub_plan, part))
+    assert all(f"### gerivdb/{issue}, part of {pull}" in prompt for issue in (sub_plan, part))
     assert all(f"> {text}\n" in prompt for text in ("Adds half()", "Pass cents"))
     assert "Unrelated" not in prompt
 

@@ -157,10 +157,11 @@ def test_status_explains_a_pause_in_the_words_of_the_dry_run():
     for _ in harness.issues:
         harness.end(harness.job(), AgentAttemptEnding.AGENT_FAILED)
     (profile,) = harness.listing().profiles
-    state, explanation, *_ = _render_profile(profile)
+    state, explanation, *rest = _render_profile(profile)
     assert state == f"{PROFILE}: paused"
     assert explanation.strip() == harness.next().message.splitlines()[0]
-    assert f"{profile.paused_until[:19]}Z; `ecos run resume {PROFILE}`" in explanation
+    assert f"{profile.paused_until[:19]}Z" in explanation
+    assert f"ecos run resume {PROFILE}" in "\n".join(rest)
 
 
 def test_dry_run_names_no_issue_of_a_repository_that_the_caller_does_not_see():

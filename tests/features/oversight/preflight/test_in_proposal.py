@@ -107,7 +107,7 @@ def test_each_problem_has_its_own_sentence(language):
 
     lines = render_preflight(Preflight((NAME,), findings=findings), language).splitlines()
 
-    sentences = [line for line in lines if line.startswith("- ") and line.endswith(".")]
+    sentences = [line for line in lines if line.startswith("- ") and line.endswith((".", "`"))]
     assert len(sentences) == len(Problem)
     assert sum("⚠️" not in sentence for sentence in sentences) == sum(finding.is_advice for finding in findings)
 

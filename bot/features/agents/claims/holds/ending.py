@@ -77,7 +77,7 @@ def _attach_hold_ended_text(task: WriteTask, action: EndQuestion, audience: Audi
 
 
 async def _edit_question_comment(task: WriteTask) -> WriteResult:
-    """Replace the last line of the question's comment with the notice that the hold has ended.
+    """Replace the last paragraph of the question's comment with the notice that the hold has ended.
 
     A comment that was deleted or reworded is left as it is.
     """
