@@ -178,7 +178,7 @@ def test_table_on_narrow_terminal_does_not_truncate_ids(
 def test_unlink_hint_is_printed_as_quoted_shell_command(capsys: pytest.CaptureFixture[str]) -> None:
     styled.print_markdown("Undo: `/ecos unlink api#3 from web#6`.")
 
-    assert "write ecos unlink 'api#3' from 'web#6'." in capsys.readouterr().out
+    assert "Undo: ecos unlink 'api#3' from 'web#6'." in capsys.readouterr().out
 
 
 def test_a_title_that_looks_like_a_command_is_not_rewritten(capsys: pytest.CaptureFixture[str]) -> None:

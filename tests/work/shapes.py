@@ -88,3 +88,9 @@ def revert_a_pull_that_names_the_plan_beside_finished_work(harness: PlanHarness)
     harness.merge(pull)
     merge_pull(harness, "Go back", f"Reverts gerivdb/{pull}")
     assert "reverted it" in harness.read_rollup()
+
+
+def ask(harness: PlanHarness, command: str) -> str:
+    harness.comment_and_settle("anna", PLAN, command)
+    harness.settle()
+    return harness.list_reply_texts(PLAN)[-1]

@@ -18,6 +18,7 @@ from tests.replica.harness import parse_issue_name
 from tests.work.plans import PLAN, STORE, PlanHarness
 from tests.work.shapes import (
     PAGE,
+    ask,
     hide_the_only_sub_issue,
     leave_a_pull_that_closes_the_plan,
     leave_a_task_beside_a_sub_issue,
@@ -42,12 +43,6 @@ def parse_count(text: str) -> Count:
     found = re.search(r"(\d+)(?: of |/)(\d+)(?: done)?(?:, plus (\d+) open task)?", text)
     assert found, text
     return int(found[1]), int(found[2]), int(found[3] or 0)
-
-
-def ask(harness: PlanHarness, command: str) -> str:
-    harness.comment_and_settle("anna", PLAN, command)
-    harness.settle()
-    return harness.list_reply_texts(PLAN)[-1]
 
 
 def read_counts(harness: PlanHarness) -> Iterator[tuple[str, Count]]:
