@@ -60,7 +60,7 @@ def test_next_step_is_that_of_the_plans_own_status(run, week):
     step = json.loads(run(CARDS, "--json").out)["next_step"]
 
     assert json.loads(run(CARDS, "--since", "7d", "--json").out)["plans"][0]["next_step"] == step
-    assert f"\n- {step['words']}\n" in run(CARDS, "--since", "7d").out
+    assert f"\n- {step['words'].replace('\n', '\n  ')}\n" in run(CARDS, "--since", "7d").out
     assert step["kind"] == "merge"
 
 

@@ -49,7 +49,7 @@ def test_invalid_or_unauthorized_silence_commands_are_refused() -> None:
     team.ask("silence stale", "Vault#7")
     for by, command, answer in (
         ("rita", "silence stale", "needs triage access"),
-        ("tom", "silence stale FLUENCE#20", "triage rights in the repository of that issue"),
+        ("tom", "silence stale FLUENCE#20", "triage access in the repository of that issue"),
         ("tom", "digest", "needs maintain access"),
         ("tom", "silence stael", "Did you mean `stale`?"),
         ("tom", "silence", "circle|dropped|critical-path"),

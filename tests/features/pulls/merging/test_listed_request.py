@@ -79,7 +79,7 @@ REFUSALS = {
     "new commit": ([], ShownPull("acme/lib#9", NEW, "main"), ANNA, "acme/lib#9"),
     "other base": ([], ShownPull("acme/lib#9", HEAD, "side"), ANNA, "acme/lib#9"),
     "new gap": ([(PULL_TESTS, LIB, GAP)], ShownPull("acme/lib#9", HEAD, "main", gap="types"), ANNA, "acme/lib#9"),
-    "no right": ([], SHOWN_LIB, Actor(USER_IDS["tom"], "tom"), "write rights"),
+    "no right": ([], SHOWN_LIB, Actor(USER_IDS["tom"], "tom"), "write access"),
     "stands back": ([(RIVAL, SINGLE_ROW_KEY, RivalInstallation(ISSUE, 0))], SHOWN_LIB, ANNA, "stands back"),
 }
 

@@ -186,7 +186,7 @@ def test_confirmed_list_requests_only_what_was_shown_and_overrides_only_what_was
         ([replace(SHOWN, head=NEW)], {}, "has changed"),
         ([replace(SHOWN, base="side")], {}, "has changed"),
         ([], {}, "No open pull request"),
-        ([SHOWN], {"person": TOM}, "write rights"),
+        ([SHOWN], {"person": TOM}, "write access"),
         ([SHOWN], {"waived": [SITE]}, "not among"),
     ],
 )
