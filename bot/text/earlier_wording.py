@@ -16,7 +16,6 @@ _TODAYS_PHRASES = {
     "a d\u2019anciens échecs sur la branche de base. Ils ne retiennent rien, et": (
         "a des tests qui échouent déjà sur la branche de base. Ils ne bloquent rien, mais"
     ),
-    "personne qui fait tourner ecos": "personne qui exécute ecos",
     # The comparison of plan and work, which counts as edited by a person if it differs.
     "Linked, but not in the plan": "Linked, but not named in the text of the plan",
     "En lien, mais pas dans le plan": "Travail lié que le texte du plan ne mentionne pas",

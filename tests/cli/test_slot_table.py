@@ -29,7 +29,7 @@ KEY = "sk-0123456789abcdefghijklmnop"
 def render_table() -> str:
     console = Console(width=200)
     with console.capture() as capture:
-        console.print(build_slot_table(SimpleNamespace(attempts={})))
+        console.print(build_slot_table(SimpleNamespace(attempts={}, idle_message="")))
     return " ".join(capture.get().split())
 
 
@@ -59,7 +59,7 @@ async def say_below_live_table(monkeypatch: pytest.MonkeyPatch, screen: Screen, 
     monkeypatch.setattr(sys, "stderr", errors)
     configure_logs_for_person(SecretRedactor([]))
     try:
-        async with show_slot_table(SimpleNamespace(attempts={})):
+        async with show_slot_table(SimpleNamespace(attempts={}, idle_message="")):
             await wait_until(lambda: "AGENT" in screen.getvalue())
             structlog.get_logger().warning("said by [the] bot")
             await asyncio.to_thread(logging.getLogger("elsewhere").warning, "said by a library")

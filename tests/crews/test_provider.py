@@ -76,7 +76,7 @@ FAULTS = {
             marks=pytest.mark.long,
         ),
         (lambda _: make_completion_reply('{"pairs":[{"theory":"T9","work":["W1"]}]}'), "found 'T9'", 3),
-        pytest.param(lambda _: make_completion_reply('{"sentences":[]}'), 'the key "pairs"', 3, marks=pytest.mark.long),
+        pytest.param(lambda _: make_completion_reply('{"sentences":[]}'), "field `pairs`", 3, marks=pytest.mark.long),
     ],
     ids=["500", "429", "429 in words", "401", "HTML", "no JSON", "prose", "an invented fact", "another shape"],
 )

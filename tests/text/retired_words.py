@@ -49,7 +49,7 @@ FRENCH = {
     r"doublures?": "api non fusionné",
     r"répétitions?": "installation de test",
     r"entraînement": "bac à sable",
-    r"opérateurs?|exploitants?": "la personne qui exécute ecos",
+    r"opérateurs?|exploitants?": "la personne qui fait tourner ecos",
     r"politique": "ecosystem.yml",
     r"droits": "accès",
     r"adopt(é|ée|er|ez|ion)": "laisser ecos tenir GitHub à jour",

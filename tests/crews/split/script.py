@@ -18,15 +18,17 @@ def reply_in_order(answers: Iterable[ToolCalls | dict[str, Any] | str]) -> Behav
         next_answer = next(remaining, None)
         if next_answer is None:
             return Reply(400)
+        # With too few tokens for its length, a prompt counts as cut off.
+        tokens = max(1_000, len(join_message_contents(messages)) // 4)
         if isinstance(next_answer, list):
-            return _build_tool_call_reply(next_answer, len(messages))
-        return make_completion_reply(next_answer if isinstance(next_answer, str) else json.dumps(next_answer))
+            return _build_tool_call_reply(next_answer, len(messages), tokens)
+        return make_completion_reply(next_answer if isinstance(next_answer, str) else json.dumps(next_answer), tokens)
 
     return answer
 
 
-def _build_tool_call_reply(calls: ToolCalls, turn: int) -> Reply:
-    body = json.loads(make_completion_reply("").body)
+def _build_tool_call_reply(calls: ToolCalls, turn: int, prompt_tokens: int) -> Reply:
+    body = json.loads(make_completion_reply("", prompt_tokens).body)
     body["choices"][0]["finish_reason"] = "tool_calls"
     body["choices"][0]["message"]["tool_calls"] = [
         {

@@ -140,7 +140,7 @@ def test_issue_that_would_create_a_pull_request_cycle_waits_for_the_merge(polls)
     crew.settle()
     for _ in range(3):
         crew.join(crew.job())
-    assert "1 waiting for the next round" in crew.next().message
+    assert "1 waiting for a merge" in crew.next().message
     assert find_turn(crew, back).cause == "next-round"
     crew.settle()
     crew.finish(acts.MergePull, API)

@@ -140,7 +140,7 @@ def test_french_proposal_marks_and_files_the_step_in_french():
 
     (step,) = world.filed()
     assert "manual-step" in list_labels(world, step)
-    assert "Cette étape revient à une personne" in step.body
+    assert "Cette tâche est manuelle" in step.body
 
 
 @pytest.mark.parametrize(

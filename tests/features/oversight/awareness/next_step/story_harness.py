@@ -109,4 +109,7 @@ class Story:
         if not (before.can_merge or options):
             assert not merged, "It could not merge, and did."
         if output.exit_code == 1 and "\nMerged " in output.text and "waits for a runner" not in output.text:
-            assert views.read_step().words in output.text, "The merge ends with another step."
+            step = views.read_step()
+            # The row of a pull request offers its repair, which is not said a second time.
+            offers_repair = step.kind is StepKind.REPAIR and f"ecos repair '{step.item}'" in output.text
+            assert offers_repair or step.words in output.text, "The merge ends with another step."

@@ -161,7 +161,7 @@ class Views:
         elif step.kind is StepKind.NONE:
             assert not re.search("Next:|Your turn|It is your turn", comment)
         else:
-            assert self._word_step_for_thread() in comment
+            assert self._word_step_for_thread() in re.sub(r" The same holds for [^.]*\.", "", comment)
         assert step.can_merge or "/ecos merge merges" not in comment
 
     def _word_step_for_thread(self):
