@@ -54,7 +54,7 @@ LINE_COMMENT = find_shapes(
 )
 PULL = find_shapes(
     "features.pulls.merging.remote.remote_repository:MergeablePull",
-    "features.agents.proposals.earlier_work.changes:_Pull",
+    "features.agents.split_drafts.earlier_work.changes:_Pull",
     "github.feedback:MergeablePull",
     "github.files.comparison:PullCommitRange",
     "github.listing:OpenPull",

@@ -71,7 +71,7 @@ def test_draft_without_a_model_says_what_one_would_add():
     harness = start_with_document(draft_without_steps)
     say(harness, DOCS)
 
-    assert "A language model would also read the prose (3 passages)" in wait_for_proposals(harness)[-1]
+    assert "A language model would also read the prose (3 paragraphs)" in wait_for_proposals(harness)[-1]
 
 
 def test_draft_of_a_failed_model_does_not_advise_a_model():
@@ -79,7 +79,7 @@ def test_draft_of_a_failed_model_does_not_advise_a_model():
     say(harness, DOCS)
 
     proposal = wait_for_proposals(harness)[-1]
-    assert "Only headings and tasks were compared, and not the prose (3 passages)." in proposal
+    assert "Only headings and tasks were compared, and not the prose (3 paragraphs)." in proposal
     assert "A language model would" not in proposal
 
 

@@ -256,7 +256,7 @@ def test_task_counts_once_with_the_item_that_was_confirmed_for_it(item):
 
     command(harness, f"/ecos confirm {item}")
     assert "0 of 2 done" in read_roll_up(harness)
-    assert "1 open task" in read_roll_up(harness)
+    assert "1 not filed yet" in read_roll_up(harness)
     assert "Mail invoices" not in read_roll_up(harness)
 
     command(harness, "/ecos undo")
