@@ -112,7 +112,7 @@ def test_without_an_adoption_review_merge_and_brief_ask_a_person_for_the_rerun()
     harness, _, _ = deliver_two(polls=True, policy=replace(MERGE_ENABLED_POLICY, adopted=()))
     anna = Visitor(harness, "anna")
     plan = f"gerivdb/{harness.plan.replace('#', '/')}"
-    assert "run failed CI again" in anna.html(f"/preflight/{plan}")
+    assert "rerun failed CI" in anna.html(f"/preflight/{plan}")
     for page in ("review", "merge"):
         assert f'press Re-run: <a href="https://github.com/gerivdb/{WEB}/actions/runs/' in anna.html(f"/{page}/{plan}")
 

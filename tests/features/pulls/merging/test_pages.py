@@ -95,7 +95,7 @@ def test_home_page_shows_a_merge_that_waits_and_why_one_has_stopped():
 
     desk.merge()
     home = anna.html("/")
-    assert home.count("merge requested") == 4  # the plan and its three pull requests
+    assert home.count("merge requested") == 3  # once for each pull request, and not again for their plan
     assert "Needs you" not in home
     assert 'data-needs="0"' in home
     assert f'href="{locate("merge", desk)}">Show the merge' in home
