@@ -62,8 +62,8 @@ from bot.state.feature_tables.merges import (
     MergeStage,
     RequestedPull,
 )
+from bot.text.advice import nest_lines, split_advice
 from bot.text.equal_diffs import group_equal
-from bot.text.message_lines import nest_lines, split_advice
 from bot.text.templates import Markdown
 
 

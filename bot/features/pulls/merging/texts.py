@@ -48,7 +48,7 @@ from bot.state.feature_tables.repair_causes import find_issue_for_repair
 from bot.state.feature_tables.repairs import is_agent_pull
 from bot.state.views import get_issue_ref
 from bot.system.terminal import shell_quote
-from bot.text.message_lines import join_lines, split_advice
+from bot.text.advice import join_lines, split_advice
 from bot.text.templates import Markdown, MessageTemplates
 from bot.work.repairs import is_by_script
 

@@ -12,8 +12,8 @@ from bot.findings.finding import Finding
 from bot.findings.markdown import render_details
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import MAX_LIST_ROWS
+from bot.text.advice import nest_lines, split_advice
 from bot.text.escape import quote_as_code
-from bot.text.message_lines import nest_lines, split_advice
 from bot.text.plain import truncate_line
 from bot.text.templates import Markdown
 

@@ -20,7 +20,7 @@ from bot.record.comment import build_comment_anchor
 from bot.state.feature_tables.claims import find_closing_pull
 from bot.state.model import State
 from bot.state.views import get_issue_ref
-from bot.text.message_lines import join_lines
+from bot.text.advice import join_lines
 from bot.text.templates import Markdown
 from bot.work.repairs import has_revert_failed
 

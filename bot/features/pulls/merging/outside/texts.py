@@ -12,7 +12,7 @@ from bot.state.feature_tables.shared_runs import list_pull_members
 from bot.state.feature_tables.uses import MANIFEST_SUMMARIES, list_unread_repositories, list_uses
 from bot.state.views import get_issue_ref
 from bot.state.visibility import may_readers_know
-from bot.text.message_lines import split_advice
+from bot.text.advice import split_advice
 from bot.text.templates import Markdown, MessageTemplates
 from bot.work.outside_dependents import list_open_work
 

@@ -21,7 +21,7 @@ from bot.state.feature_tables.landings import is_held_by_library_branch
 from bot.state.feature_tables.merges import RequestedPull, find_merge_request
 from bot.state.feature_tables.pull_tests import find_pin_obstacle, find_pin_stage, list_unmerged_libraries
 from bot.state.views import get_issue_ref
-from bot.text.message_lines import join_lines
+from bot.text.advice import join_lines
 from bot.text.templates import Markdown, MessageTemplates
 
 _TEXTS = MessageTemplates(__file__)

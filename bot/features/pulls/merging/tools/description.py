@@ -56,8 +56,8 @@ from bot.state.feature_tables.landings import LANDINGS, has_unread_landing, is_h
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, RequestedPull, drop_outdated_stop
 from bot.state.model import State
 from bot.state.views import get_issue_ref
+from bot.text.advice import join_lines, split_advice
 from bot.text.markdown.strip import strip_markdown
-from bot.text.message_lines import join_lines, split_advice
 from bot.text.templates import Markdown
 from bot.work.merged_work import is_work_reverted
 
