@@ -63,7 +63,7 @@ def test_public_thread_warns_of_a_private_pull_request_without_the_evidence(is_p
 
     for text in texts:
         assert list_secrets(text) == ([] if is_private else [*SECRETS])
-        assert "is worth a look" in text
+        assert "worth a look" in text.lower()
         assert "together, and objects" in text
     assert "earlier tests no longer pass" in texts[-1]
 

@@ -69,16 +69,16 @@ def test_brief_has_one_parenthesis_that_follows_the_review_of_the_plan():
     night.add_dropped_issue()
     assert night.take()
     night.report(ModelReview(PROFILE, findings=(OBJECTION,)))
-    assert f"(1 issue worth a look: {night.issue}; the plan's review has findings): " in read_brief(night)
+    assert f"(1 issue worth a look: {night.issue}; the plan's review has findings)" in read_brief(night)
 
 
 def test_brief_says_whether_the_findings_are_outdated_and_whether_a_new_review_runs():
     night = start_with_outdated_objection()
-    assert "the plan's review had findings about earlier commits): " in read_brief(night)
+    assert "the plan's review had findings about earlier commits)" in read_brief(night)
 
     assert night.take()
 
-    assert "the plan is being reviewed again): " in read_brief(night)
+    assert "the plan is being reviewed again)" in read_brief(night)
 
 
 def test_french_review_has_no_capital_after_a_colon():

@@ -61,7 +61,7 @@ def test_job_that_never_started_holds_the_merge_and_each_view_gives_the_reason(e
         assert "never started" in text, name
         assert WHY_UNSTARTED[ending] in text, name
         assert not re.search("Repair it|despite-checks", text), name
-    assert views["list"].endswith("--without-ci`")
+    assert views["list"].endswith("--without-ci`.")
 
 
 def test_token_that_may_read_no_annotations_still_shows_that_a_job_never_started():

@@ -55,7 +55,7 @@ def test_undo_reverts_a_newer_link_first_and_refuses_an_adoption_older_than_a_da
     assert (len(team.list_links()), read_automatic_writes(team)) == (2, ALL)
 
     team.skip(2)
-    assert "`/ecos adopt --stop` ends" in team.ask("undo adopt", "WAZAA#31")
+    assert "`/ecos adopt --stop` stops" in team.ask("undo adopt", "WAZAA#31")
 
 
 @pytest.mark.guard
