@@ -273,4 +273,4 @@ def test_description_says_which_issue_and_commit_each_result_is_about():
     commit = night.push(WEAKENED)
 
     assert f"for issue {night.get_item_id(night.issues[0]).number}." in night.description
-    assert f"passed on commit {commit[:7]}, but" in night.description
+    assert f"Commit {commit[:7]} was tested, but" in night.description

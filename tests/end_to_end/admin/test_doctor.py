@@ -57,7 +57,7 @@ async def test_doctor_only_warns_about_missing_optional_permissions_and_events(
         code, out, _ = await ecos(life.environment, "doctor")
 
     assert code == 0
-    assert {line.split()[0] for line in out.splitlines()} - {"skip"} == {"ok", "warn"}
+    assert {line.split()[0] for line in out.splitlines() if line[0] != " "} - {"skip"} == {"ok", "warn"}
     assert "warn   event pull_request_review: not subscribed, so reviews are not read" in out
     assert "warn   permission checks: none, so pull requests get no checks" in out
 

@@ -75,7 +75,7 @@ async def test_comment_is_told_of_an_unknown_language_and_of_a_missing_runner(ma
 
     assert "The nearest name is `python`" in await read_reply(lab, plan, "/ecos split --repository language:pyton")
     lab.comment(plan, "/ecos split --repository language:python")
-    await lab.until(lambda: "no runner is there" in lab.comments(plan)[-1] or lab.skip(2_000))
+    await lab.until(lambda: "no runner can read" in lab.comments(plan)[-1] or lab.skip(2_000))
 
 
 async def test_terminals_command_looks_once_and_the_next_one_looks_again(machine, cloned):
