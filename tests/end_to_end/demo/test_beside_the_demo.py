@@ -132,7 +132,7 @@ def test_draft_of_the_demo_theory_has_no_false_pair_and_says_what_a_model_would_
         "Consensus#9 (“A waking laptop forces a new election”) is still open.",
         "Sessions#11 (“The last note is lost after a power cut”) is closed.",
     ]
-    assert int(require_match(r"A language model would also read the prose \((\d+) passages\)", draft)) > 20
+    assert int(require_match(r"A language model would also read the prose \((\d+) paragraphs\)", draft)) > 20
     require_match(r"A model also reads the prose.*\n.*ECOS_LLM", opening)
 
 

@@ -142,7 +142,7 @@ async def test_pin_whose_push_is_refused_keeps_holding_the_merge(submodule):
         await plan.run_once()
         await plan.skip_minutes(1)
 
-    assert "since `git push` fails" in (await plan.find_request_row()).note
+    assert ": `git push` fails" in (await plan.find_request_row()).note
     [job] = await plan.machine.visitor.list_inputs("pin")
     assert len(job.finished_commits) == 2, "either try may have reached GitHub after all"
 

@@ -577,7 +577,7 @@ expect:
   - {kind: no-link, from: two, to: "Dashboard#1", relation: uses}
 
   # ---------------------------------------------------------------- roll-ups: one comment each, and what it counts
-  - {kind: comment, on: plan, contains: "2 of 5 done", count: 1}
+  - {kind: comment, on: plan, contains: ecos keeps this comment up to date, count: 1}
   - {kind: comment, on: "FLUENCE#20", contains: of 200 done, count: 1}
   - {kind: comment, on: "DevTools#162", count: 1}
   - {kind: text, on: plan, contains: "2 of 5 done · 1 in progress · 2 ready", because: "four entries that name an item, and ECOYSTEM#236, which has an unticked box of its own"}
