@@ -68,7 +68,7 @@ def test_group_init_rejects_invalid_members_and_creates_no_files(words: str, sen
     [
         ("", "is not empty"),
         ("--folder new", "belongs to a of group-"),
-        ("--folder new --from .ecos/ledger.sqlite", "has a ledger"),
+        ("--folder new --from .ecos/ledger.sqlite", "has a database"),
     ],
 )
 def test_second_group_init_fails_without_overwriting_files(more: str, sentence: str, capsys: Captured) -> None:
