@@ -37,7 +37,7 @@ def test_round_that_a_restore_has_lost_is_not_opened_again_until_it_has_ended(po
     harness.restore(backup, harness.own_writes)
 
     assert (harness.list_rounds(), harness.list_open_titles()) == ([master], titles)
-    assert f"Skipped on {master} was" in harness.read_brief()
+    assert f"{master} was still open" in harness.read_brief()
     harness.act_and_settle(acts.CloseIssue, "anna", issue)
     assert harness.read_brief() == ""
     harness.pass_weeks()
