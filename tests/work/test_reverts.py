@@ -172,7 +172,7 @@ def test_reverted_part_of_an_issue_is_settled_once_a_person_closes_that_issue():
     replica = start_plan()
     pull = merge_new_pull(replica, "Part of #31")
     press_revert(replica, pull)
-    assert "1 on hold" in read_roll_up(replica)
+    assert "**On hold**" in read_roll_up(replica)
 
     act(replica, acts.CloseIssue, ISSUE)
 
@@ -180,7 +180,7 @@ def test_reverted_part_of_an_issue_is_settled_once_a_person_closes_that_issue():
     assert "can be closed" in read_roll_up(replica)
 
     act(replica, acts.ReopenIssue, ISSUE)
-    assert "1 on hold" in read_roll_up(replica)
+    assert "**On hold**" in read_roll_up(replica)
 
 
 def test_restoring_with_the_subject_that_git_gives_it_counts():
