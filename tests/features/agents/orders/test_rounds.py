@@ -120,7 +120,7 @@ def test_round_is_skipped_while_the_last_is_open_and_the_brief_says_so_until_tha
 
     assert (harness.count_writes(), len(harness.looks)) == (writes, looks)
     assert f"{harness.plan} was still open" in harness.read_brief()
-    assert "was skipped" in sign_in_with_key(harness).html("/")
+    assert "Skipped on" in sign_in_with_key(harness).html("/")
     harness.finish_issues()
     assert not harness.read_brief()
 
