@@ -179,6 +179,6 @@ async def test_brief_and_issue_name_a_sibling_whose_base_is_missing(machine):
     async with machine.lab.command("brief") as running:
         _, brief = await running
     for text in (" ".join(brief.split()), machine.lab.comments(issue)[-1]):
-        assert "sibling `shop/api` has no branch `develop`" in text
+        assert "`shop/api` has no branch `develop`" in text
         assert "`base_branches`" in text
     assert any("sibling shop/api has no branch develop: push it" in event.detail for event in machine.events)
