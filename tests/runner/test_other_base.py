@@ -181,4 +181,4 @@ async def test_brief_and_issue_name_a_sibling_whose_base_is_missing(machine):
     for text in (" ".join(brief.split()), machine.lab.comments(issue)[-1]):
         assert "`shop/api` has no branch `develop`" in text
         assert "`base_branches`" in text
-    assert any("sibling shop/api has no branch develop: push it" in event.detail for event in machine.events)
+    assert any("shop/api has no branch develop: push it" in event.detail for event in machine.events)
