@@ -199,6 +199,7 @@ def test_fault_of_the_runner_is_retried_by_its_button() -> None:
     assert harness.next().job is not None
 
 
+@pytest.mark.guard
 def test_spent_daily_limit_is_raised_by_its_form_which_refuses_other_values() -> None:
     harness = RunHarness(parts=2)
     harness.limit(daily_attempts=1)

@@ -133,6 +133,7 @@ def test_queues_page_shows_parked_events_rejected_writes_and_rate_limits_but_hid
 
 
 @pytest.mark.slow
+@pytest.mark.guard
 @pytest.mark.parametrize("choice", ["retry", "drop"])
 def test_only_whoever_runs_ecos_can_retry_or_drop_a_parked_event(choice: str) -> None:
     harness = AgentHarness()
