@@ -139,8 +139,8 @@ class People:
     def _draft(self) -> CommentId | None:
         store = self._github.world.store
         bot = (one for one in store.comments.values() if one.author == store.app.user)
-        drafts = [one.id for one in bot if "/ecos approve " in one.body]
-        newest = max(drafts, default=self._judged)
+        draft_comment_ids = [one.id for one in bot if "/ecos approve " in one.body]
+        newest = max(draft_comment_ids, default=self._judged)
         return newest if newest > self._judged else None
 
     def _somebody(self) -> str:
