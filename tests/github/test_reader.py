@@ -309,7 +309,7 @@ def test_missing_installation_token_makes_resources_absent_and_other_reads_raise
     shut = NoToken(HERE, "no token: GitHub answered 403")
     if read in (read_item, read_comment_body, comment.read_current_comment, read_repository, read_installation):
         assert read(shut) is None
-    elif read is selected:
+    elif read in (selected, read_label_names):
         assert not read(shut)
     else:
         with pytest.raises(Outage):
