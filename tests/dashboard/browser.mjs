@@ -66,7 +66,7 @@ async function check(page) {
       if (wide > width) faults.push(`${page.url()}: ${wide} px wide at ${width}`);
       assert.equal(colour.match(/\d+/)[0] > 128, colorScheme === "dark");
       if (colorScheme === audited) await checkAccessibility(page);
-      if (SHOTS) await page.screenshot({ path: `${SHOTS}/${name}-${checked}-${width}-${colorScheme}.png`, caret: "initial" });
+      if (SHOTS) await page.screenshot({ path: `${SHOTS}/${name}-${checked}-${width}-${colorScheme}.png`, fullPage: true, caret: "initial" });
     }
   }
 }

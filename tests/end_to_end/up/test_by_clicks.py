@@ -237,7 +237,7 @@ async def test_user_finishes_a_plan_through_the_dashboard_of_an_installed_wheel(
         await browser.visit("", ("button", "Split"))
         await up.says("has a draft")
         await move_chart_to_app(laptop)
-        apart = ("combobox", "How many pull requests", "One pull request for each issue")
+        apart = ("combobox", "How many pull requests", "One pull request per issue")
         await browser.visit("", ("link", "Review the draft"), ("value", "N2.needs", "N1"), apart, ("button", "Approve"))
 
         (first,) = await up.until(lambda: laptop.list_pulls("core"))
