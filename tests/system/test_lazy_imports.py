@@ -99,3 +99,18 @@ def test_scripts_name_only_modules_that_they_import_as_lazy() -> None:
     assert lazy_imports
     for file, name in lazy_imports:
         assert re.search(rf"^(?:import|from) {re.escape(name)}(?: |$)", sources[file], re.MULTILINE), (file, name)
+
+
+def test_no_package_imports_a_name_that_one_of_its_modules_has() -> None:
+    """Loading a module binds its name in the package. With lazy imports that happens late, and replaces the import."""
+    clashes = [
+        f"{package}.{alias.asname or alias.name}"
+        for file in (ROOT / "bot").rglob("__init__.py")
+        for package in [".".join(file.parent.relative_to(ROOT).parts)]
+        for statement in ast.parse(file.read_text("utf-8")).body
+        if isinstance(statement, ast.ImportFrom) and statement.module != package
+        for alias in statement.names
+        if (alias.asname or alias.name) in {path.stem for path in file.parent.iterdir()}
+    ]
+
+    assert clashes == []

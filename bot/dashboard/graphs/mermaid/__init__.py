@@ -14,7 +14,7 @@ from bot.dashboard.graphs.mermaid.grammar import Graph, NotUnderstood, parse
 from bot.dashboard.graphs.mermaid.layers import TooBig, layered
 from bot.dashboard.graphs.mermaid.outlines import extent, outline
 from bot.dashboard.graphs.mermaid.places import Place, placed
-from bot.dashboard.graphs.mermaid.strokes import gaps, strokes
+from bot.dashboard.graphs.mermaid.strokes import draw_edges, gaps
 
 MARGIN = 12.0
 
@@ -34,7 +34,7 @@ def picture(graph: Graph) -> str:
         max(one.along + one.deep / 2 for one in places) + MARGIN,
         max(one.across + one.broad / 2 for one in places) + MARGIN,
     )
-    drawn = list(strokes(graph, layers, places, canvas))
+    drawn = list(draw_edges(graph, layers, places, canvas))
     for node, place, size in zip(graph.nodes, places, extents, strict=False):
         drawn.append(outline(node, canvas.xy((place.along, place.across)), size))
     return _framed(graph, canvas, "".join(drawn))

@@ -26,7 +26,7 @@ def gaps(graph: Graph, layers: Layers, *, sideways: bool) -> list[float]:
     return found
 
 
-def strokes(graph: Graph, layers: Layers, places: list[Place], canvas: Canvas) -> Iterator[str]:
+def draw_edges(graph: Graph, layers: Layers, places: list[Place], canvas: Canvas) -> Iterator[str]:
     """Lines come before labels, so that none crosses a label."""
     words: list[str] = []
     for edge, chain in zip(graph.edges, layers.chains, strict=True):
