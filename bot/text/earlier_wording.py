@@ -19,6 +19,8 @@ _TODAYS_PHRASES = {
     # The comparison of plan and work, which counts as edited by a person if it differs.
     "Linked, but not in the plan": "Linked, but not named in the text of the plan",
     "En lien, mais pas dans le plan": "Travail lié que le texte du plan ne mentionne pas",
+    "the box does not fit work with similar words": "checkboxes that disagree with a matching issue",
+    "la case ne correspond pas à un travail aux mots semblables": "cases qui contredisent une issue semblable",
     "passage), and propose links": "paragraph), and propose links",
     "passages), and propose links": "paragraphs), and propose links",
     "passage), et proposerait": "paragraphe), et proposerait",

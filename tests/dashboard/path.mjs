@@ -79,7 +79,7 @@ try {
   const plan = page.locator("#ready-plans li").filter({ hasText: "daily quota" });
   await plan.getByText("3 pull requests").waitFor();
   await look("to-review");
-  await press("link", "Review the plan", plan);
+  await press("link", "Review the pull requests", plan);
   await reloadUntil("All open work has a pull request");
   await look("review", "3. Review the whole plan on one page");
   await page.locator("tr.added:visible").filter({ hasText: "REQUEST_TOKENS = 4_000" }).first().locator("td").nth(1).click();

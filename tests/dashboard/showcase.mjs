@@ -14,7 +14,7 @@ page.setDefaultTimeout(300_000);
 const SCREENS = {
   plan: [plan, "Progress of", "Not filed yet"],
   gate: [gate, "Waits for FLUENCE#47", "Merging is blocked"],
-  draft: [draft, "the box does not fit work", "discards it"],
+  draft: [draft, "checkboxes that disagree", "discards it"],
   dashboard: [dashboard, "Needs you", "New issues for the plan", "Agents at work"],
 };
 
@@ -57,7 +57,7 @@ async function askWhy() {
 
 try {
   await page.goto(draft);
-  await page.getByText("the box does not fit work").first().waitFor(); // the last page to be ready
+  await page.getByText("checkboxes that disagree").first().waitFor(); // the last page to be ready
   for (const width of [1280, 375]) {
     for (const [name, screen] of Object.entries(SCREENS)) await checkScreen(name, width, screen);
   }

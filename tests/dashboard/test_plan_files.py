@@ -47,7 +47,7 @@ def test_plan_file_list_respects_repository_access_and_escapes_paths():
         assert "&lt;b onclick" in anna.html(page)
         assert "<b onclick" not in anna.html(page)
         assert "Geheimnis" not in rita.html(page) + str(rita.json(page))
-        assert not re.search(">Split<|/actions/", rita.html(page))
+        assert not re.search(">Propose issues<|/actions/", rita.html(page))
     assert rita.get(hidden["split"]).status_code == 404
 
     applied = harness.state.applied_index

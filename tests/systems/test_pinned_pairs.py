@@ -66,7 +66,7 @@ def turn_merging_on(dashboard):
     with httpx2.Client(follow_redirects=True, trust_env=False, timeout=None) as client:
         browser = TextBrowser(client)
         browser.open(dashboard)
-        for button in ("Review the plan", "Merge", "Turn merging on"):
+        for button in ("Review the pull requests", "Merge", "Turn merging on"):
             browser.press(button)
 
 

@@ -8,6 +8,7 @@ from typing import Literal, TypedDict
 from bot.basics.vocabulary import IssueId, Permission, Relation
 from bot.dashboard.page import NotFound, Viewer
 from bot.dashboard.submitting import find_item_by_path, format_item_path
+from bot.dashboard.translation import message
 from bot.features.oversight.review.data import NamedItem
 from bot.features.plans.suggestions.answers import RefusedPairs
 from bot.orchestrator.say.audience import get_other_end
@@ -23,6 +24,17 @@ from bot.text.sentence_quotes import extract_sentence
 MAX_LISTED_LINKS = 100
 MAX_LISTED_SOURCES = 3
 _RELATION_ORDER = tuple(Relation)
+_RELATIONS_BY_EFFECT = {
+    message("One blocks the other"): (Relation.DEPENDS_ON,),
+    message("One counts in the progress of the other"): (
+        Relation.PART_OF,
+        Relation.IMPLEMENTS,
+        Relation.CLOSES,
+        Relation.COORDINATES,
+    ),
+    message("The duplicate is put on hold"): (Relation.DUPLICATES,),
+    message("For information only"): (Relation.RELATES, Relation.USES, Relation.INTEGRATES, Relation.FEEDS),
+}
 
 
 class LinkSource(TypedDict):
@@ -56,8 +68,8 @@ class IssueLinks(TypedDict):
     """The links that only people without triage access have stated."""
     guessed: list[LinkRow]
     """The links that a text may mean."""
-    relations: dict[str, str]
-    """The verb for each choice of the form that adds a link. It is empty if the viewer may not link."""
+    relations: dict[str, dict[str, str]]
+    """The verb for each choice of the form that adds a link, by its effect. It is empty if the viewer may not link."""
 
 
 class LinkChange(StrEnum):
@@ -171,14 +183,17 @@ def _describe_proof(proof: Proof, viewer: Viewer) -> LinkSource:
     )
 
 
-def _list_relation_choices(viewer: Viewer) -> dict[str, str]:
+def _list_relation_choices(viewer: Viewer) -> dict[str, dict[str, str]]:
     """Return the verb of each relation by its value in the form, where a leading minus reverses the direction."""
     texts = TEXTS[viewer.audience.state.policy.language]
     return {
-        f"{'-' * inward}{relation.value}": str(texts.verb(relation=relation.value, inward=inward))
-        for relation in Relation
-        for inward in (False, True)
-        if not (inward and relation is Relation.RELATES)
+        effect: {
+            f"{'-' * inward}{relation.value}": str(texts.verb(relation=relation.value, inward=inward))
+            for relation in relations
+            for inward in (False, True)
+            if not (inward and relation is Relation.RELATES)
+        }
+        for effect, relations in _RELATIONS_BY_EFFECT.items()
     }
 
 

@@ -54,7 +54,7 @@ def invitation(stage: DemoRun) -> str:
     path = (
         f"1. Open {url}/{START.name}, sign in as {VISITOR}, and press Approve.\n"
         "   An agent has split one sentence into three issues, in three repositories.\n"
-        "2. Answer an agent's question. When all three are ready, press Review the plan.\n"
+        "2. Answer an agent's question. When all three are ready, press Review the pull requests.\n"
         "3. One is worth a look. Click the number of line 3 in limits.py; send feedback.\n"
         "4. When the agent has fixed it, press Merge. ecos also moves Gateway's pin.\n"
     )

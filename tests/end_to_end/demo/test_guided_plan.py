@@ -42,7 +42,7 @@ def test_visitor_takes_the_plan_from_its_approval_to_its_merge(client, terminal,
 
         visitor.press("Answer", after=QUESTION, text="No.")
         visitor.wait_for_text("3 of 3 ready for review")
-        visitor.press("Review the plan")
+        visitor.press("Review the pull requests")
         visitor.wait_for_text("All open work has a pull request")
         assert "choose_status" in visitor.text
         assert list_verdicts(terminal, ecos) == ["worth-a-look", "nothing-found", "nothing-found"]
@@ -68,7 +68,7 @@ def test_visitor_takes_the_plan_from_its_approval_to_its_merge(client, terminal,
         assert len(runs) == 3
 
         visitor.open(urljoin(visitor.address, "issues/gerivdb/Site/4"))
-        visitor.press("Run")
+        visitor.press("Start an agent")
         visitor.press("Runs")
         visitor.wait_for_text("pull request #5")
 
@@ -106,7 +106,7 @@ def test_comment_draft_and_sentence_for_all_repositories_work_as_the_opening_say
         visitor.open(visitor.find("//@href[contains(., $name)]", f"/drafts/{draft}")[0])
         visitor.press("Approve")
         visitor.wait_for_text("22 of 22 ready for review")
-        visitor.press("Review the plan")
+        visitor.press("Review the pull requests")
         visitor.wait_for_text("All open work has a pull request")
         assert "The same diff in 22 pull requests" in visitor.text
 

@@ -61,7 +61,7 @@ def test_practice_mends_a_remark_moves_the_pin_and_leaves_nothing(client, termin
         visitor.wait_for_text("3 of 3 ready for review")
         assert "Worth a look:\n  app#1 " in terminal.run(f"{ecos} plan core#1").stdout
 
-        visitor.press("Review the plan")
+        visitor.press("Review the pull requests")
         visitor.send_remark("page.py", 3, "WIDTH = 20", "Keep the width.")
         visitor.wait_for_text("back as they were")
         visitor.wait_for_text("This can be merged.")
@@ -89,7 +89,7 @@ def test_tutorial_is_merged_with_one_issue_reworded_and_another_unticked(client,
         visitor.wait_for_text("grams or kilograms")
         visitor.press("Answer", after="grams or kilograms", text="Kilograms.")
         visitor.wait_for_text("2 of 2 ready for review")
-        visitor.press("Review the plan")
+        visitor.press("Review the pull requests")
         visitor.wait_for_text("Record what we pick")
         visitor.wait_for_text("test_harvests.py")
         merge_plan(visitor)
@@ -117,7 +117,7 @@ def test_agent_script_of_the_manual_takes_a_full_and_a_shallow_clone_to_a_merge(
         visitor = approve_sentence(client, printed, SENTENCE)
         visitor.wait_for_text("2 of 2 ready for review")
         terminal.run(f"mkdir result; cd result; {ecos} checkout lib#1").check_returncode()
-        visitor.press("Review the plan")
+        visitor.press("Review the pull requests")
         visitor.wait_for_text("All open work has a pull request")
         merge_plan(visitor)
         host, name, password = re.search(r"(?s)at http://(\S+), .*?name (\S+) and the password (\S+)", printed).groups()
@@ -153,7 +153,7 @@ def test_pin_by_github_address_moves_and_merged_code_passes(kit_class, client, t
             assert "start again" not in printed
             visitor = approve_sentence(client, printed, SENTENCE)
             visitor.wait_for_text("2 of 2 ready for review")
-            visitor.press("Review the plan")
+            visitor.press("Review the pull requests")
             merge_plan(visitor)
 
             assert "updated its pins" in visitor.text

@@ -139,7 +139,7 @@ async def send_line_remarks(browser, laptop):
     laptop.scripts.set("noor/core#2", Step(write={"store.py": 'rows = []\nunit = "kilos"\n'}))
     laptop.scripts.set("noor/app#1", Step(write={"chart.py": 'colour = "green"\n'}))
     await browser.take(
-        ("link", "Review the plan"),
+        ("link", "Review the pull requests"),
         ("line", "grams", "Weigh in kilos."),
         ("line", "colour", "Make it green."),
         ("audit", "review"),
@@ -150,7 +150,7 @@ async def send_line_remarks(browser, laptop):
 
 async def return_to_review(browser, headline):
     """Wait on the plan's page, since the review does not change by itself."""
-    await browser.take(("link", "Show the plan"), ("text", headline), ("link", "Review the plan"))
+    await browser.take(("link", "Show the plan"), ("text", headline), ("link", "Review the pull requests"))
 
 
 async def merge_and_close_plan(browser):
@@ -193,7 +193,7 @@ async def test_newcomer_gets_from_a_sentence_to_a_closed_plan_by_clicks_alone(ch
         assert 'colour = "green"' in news.text
         assert "tune.py" not in news.text
 
-        drop = ("button", "Drop app#2")
+        drop = ("button", "Close app#2 and discard")
         await browser.take(("button", "Mark as read"), drop, ("audit", "drop"))
         await browser.take(drop, ("audit", "dropping"))
         await return_to_review(browser, "2 of 2 ready for review")
@@ -234,7 +234,7 @@ async def test_user_finishes_a_plan_through_the_dashboard_of_an_installed_wheel(
         open_browser(chromium, await up.says("Dashboard: ")) as browser,
     ):
         await browser.visit("", ("button", "Make it a plan"))
-        await browser.visit("", ("button", "Split"))
+        await browser.visit("", ("button", "Propose issues"))
         await up.says("has a draft")
         await move_chart_to_app(laptop)
         apart = ("combobox", "How many pull requests", "One pull request per issue")
@@ -251,7 +251,7 @@ async def test_user_finishes_a_plan_through_the_dashboard_of_an_installed_wheel(
         await up.says("opened noor/app#")
         merge_only_pull(laptop, "app")
         number = laptop.act(acts.OpenIssue, "core", "Without a label", "").number
-        await browser.visit(f"issues/noor/core/{number}", ("button", "Run"))
+        await browser.visit(f"issues/noor/core/{number}", ("button", "Start an agent"))
         await up.until(lambda: len(laptop.list_pulls("core")) == 2)
         await up.until(lambda: laptop.has_comment("2 of 2 done"))
 
@@ -266,7 +266,7 @@ async def test_plan_in_together_mode_is_reviewed_and_merged_in_order_from_the_da
         open_browser(chromium, await up.says("Dashboard: ")) as browser,
     ):
         await browser.visit("", ("button", "Make it a plan"))
-        await browser.visit("", ("button", "Split"))
+        await browser.visit("", ("button", "Propose issues"))
         await up.says("has a draft")
         await move_chart_to_app(laptop)
         proposal = (("link", "Review the draft"), ("value", "N2.needs", "N1"))
@@ -276,7 +276,7 @@ async def test_plan_in_together_mode_is_reviewed_and_merged_in_order_from_the_da
         (core,), (app,) = laptop.list_pulls("core"), laptop.list_pulls("app")
         assert core.open
         assert "../core" in laptop.scripts.starts("noor/app#1")[0].prompt
-        await browser.visit("", ("link", "Review the plan"), ("text", "All open work has a pull request"))
+        await browser.visit("", ("link", "Review the pull requests"), ("text", "All open work has a pull request"))
         wish = ("textbox", "What should change in core#2", "Store the weight too.")
         await browser.visit(review, wish, ("button", "Send"))
         await up.says(f"updated noor/core#{core.at.number}")
@@ -286,7 +286,7 @@ async def test_plan_in_together_mode_is_reviewed_and_merged_in_order_from_the_da
         await browser.visit(review, ("text", "Repair"), ("link", "Merge$"), ("button", "Turn merging on"))
         await browser.visit(review, ("link", "Merge$"), ("button", "Merge$"))
         await up.until(lambda: laptop.has_comment("2 of 2 done"))
-        closing = (("link", "Close the plan"), ("button", "Close the plan$"))
+        closing = (("link", "Check and close the plan"), ("button", "Close the plan$"))
         await browser.visit("masters/noor/core/1", *closing, ("text", "The plan is closed"))
 
     (core,), (app,) = laptop.list_pulls("core"), laptop.list_pulls("app")

@@ -114,7 +114,7 @@ async def merge_after_other_work(shop, item, repositories=REPOSITORIES):
 
     output = await shop.run("merge", item, "--yes")
 
-    assert output.count("Tests: passed.") == len(pulls)
+    assert output.count("Tests run by ecos: passed.") == len(pulls)
     assert "Warning" not in output
     for name, pull in pulls.items():
         assert find_merge_method(shop, name, pull.at.number, tips[name]) == shop.settings.method

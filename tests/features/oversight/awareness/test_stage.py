@@ -238,7 +238,7 @@ def test_merged_plan_does_not_look_finished_while_an_issue_or_a_task_is_open():
     assert '<span class="badge good">Merged' not in Visitor(night, "anna").html("/")
     page = Visitor(night, "anna").html(locate("masters", night))
     assert '<li class="running" aria-current="step">Merged, but work is left' in page
-    assert "Close the plan" not in page
+    assert "close the plan" not in page.lower()
 
     night.act_and_settle(acts.CloseIssue, "anna", left_over)
     assert read_position(night) == ("merged", "2 of 2 merged")

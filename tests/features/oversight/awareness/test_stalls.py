@@ -209,7 +209,7 @@ def test_finished_joint_run_is_one_need_with_the_link_to_its_review_page():
     anna = Visitor(harness, "anna")
     home = anna.html("/")
     assert "<title>(1) Home" in home
-    assert home.count(f'href="{page}">Review the plan') == 1
+    assert home.count(f'href="{page}">Review the pull requests') == 1
     assert anna.json("/")["reviews"]["total"] == 2
     assert not harness.listing().can_go_on
 

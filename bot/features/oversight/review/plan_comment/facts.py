@@ -20,7 +20,7 @@ class PlanOutlookRead(FeatureInbound):
     outlook: PlanOutlook | None
 
     def describe(self, log: LogFormatter) -> str:
-        return f"ecos looked whose turn it is in {log.format_item(self.item)}"
+        return f"ecos checked who has to act next on {log.format_item(self.item)}"
 
 
 @kind("plan-outlook-changed")

@@ -91,7 +91,7 @@ class MergeWaitChanged(FeatureInbound):
     """What a new request would find, if ``pull`` has stopped."""
 
     def describe(self, log: LogFormatter) -> str:
-        return f"the merge of {log.format_item(self.pull)} waits for something else"
+        return f"ecos updated the reason why {log.format_item(self.pull)} is not merged yet"
 
 
 @kind("merge-report-due")
