@@ -5,6 +5,7 @@ from typing import TypedDict
 from bot.dashboard.filters import FilterForm
 from bot.dashboard.graphs.plan import PlanGraph
 from bot.dashboard.home.rows import Needs
+from bot.dashboard.issue.links import ChangeNotice
 from bot.dashboard.paging import FirstRows
 from bot.dashboard.plan_rows import CheckRow, SilenceRow, SummaryRow, WorkRow
 from bot.dashboard.plan_views.board import Board
@@ -75,7 +76,8 @@ class PlanControls(TypedDict, total=False):
     needs: Needs
     buttons: StartButtons
     may_link: bool
-    """Whether the viewer gets the buttons that confirm and reject suggestions."""
+    """Whether the viewer gets the buttons that add issues, and confirm and reject suggestions."""
+    change: ChangeNotice | None
 
 
 class PlanPage(PlanHead, PlanBody, PlanControls):

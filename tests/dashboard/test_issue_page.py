@@ -5,6 +5,7 @@ from html import unescape
 
 import pytest
 
+from bot.basics.vocabulary import Relation
 from bot.dashboard.issue.description import render_github_markdown
 from bot.lab.sandbox import acts
 from tests.dashboard.visitor import Visitor, press
@@ -185,3 +186,23 @@ def test_description_is_rendered_as_on_github(text: str, expected: str) -> None:
 def test_description_has_no_markup_but_links_to_the_web(text: str) -> None:
     for tag in re.findall(r"<[^>]*>", render(text)):
         assert re.fullmatch(r'</?p>|</a>|<a href="https://[^"]*" rel="nofollow noreferrer">', tag), unescape(tag)
+
+
+@pytest.mark.slow
+def test_page_of_a_plan_adds_an_issue_and_undoes_that(harness: AgentHarness) -> None:
+    page, tom = "/masters/gerivdb/WAZAA/29", Visitor(harness, "tom")
+    assert "/actions/add-link" not in Visitor(harness, "rita").html(page)
+
+    notice = press(tom, tom.html(page), "add-link", text=ISSUE)
+    assert (ISSUE, "part-of", "WAZAA#29") in harness.list_links()
+    assert 'name="page" value="plan"' in notice
+
+    press(tom, notice, "unlink")
+    assert (ISSUE, "part-of", "WAZAA#29") not in harness.list_links()
+
+
+@pytest.mark.slow
+def test_form_offers_each_relation_in_one_group(harness: AgentHarness) -> None:
+    groups = Visitor(harness, "tom").json(PAGE)["links"]["relations"].values()
+
+    assert sorted(value for group in groups for value in group if not value.startswith("-")) == sorted(Relation)

@@ -144,3 +144,16 @@ def test_suggestions_are_per_viewer_and_drop_erased_titles_immediately(harness: 
     harness.propose(TextsErased(tuple(item.title for item in items), "asked for"), "terminal:1")
     harness.settle()
     assert "passwords" not in Visitor(harness, None).html(PAGE)
+
+
+def test_plan_is_not_offered_the_pull_request_of_its_own_issue(harness: AgentHarness) -> None:
+    title, repo = "Export invoices as spreadsheets", RepoName("gerivdb", "DevTools")
+    plan = harness.create_issue("anna", "DevTools", title)
+    issue = harness.create_issue("anna", "DevTools", title, f"Part of gerivdb/{plan}")
+    harness.act(acts.OpenPull("anna", repo, title, f"Closes gerivdb/{issue}", 900, {"a.py": "1"}))
+    harness.act(acts.OpenPull("anna", repo, title, "", 901, {"b.py": "1"}))
+    harness.settle()
+
+    (row,) = (row for row in Visitor(harness, "anna").json(PAGE)["issues"] if row["item"]["name"] == plan)
+
+    assert [similar["other"]["name"] for similar in row["similar"] if similar["pair"]] == ["DevTools#901"]

@@ -11,8 +11,9 @@ from bot.lab.sandbox import acts
 from bot.record.proof import ReviewObjection
 from tests.dashboard.mornings_harness import FEATURE, MANUAL, PageText, play_morning, play_objection
 from tests.dashboard.night_harness import WEAKENED
-from tests.dashboard.visitor import Visitor
-from tests.features.agents.runs.joint_harness import API, WEB
+from tests.dashboard.visitor import Visitor, parse_form_fields
+from tests.features.agents.runs.joint_harness import API, WEB, JointHarness
+from tests.features.pulls.merging.desk import build_store
 from tests.findings.cases import start_night
 from tests.findings.surfaces import read_html, read_markdown, tell
 from tests.replica.harness import parse_issue_name
@@ -97,3 +98,25 @@ def test_reply_to_plan_gives_a_verdict_in_its_section_and_not_again_as_a_warning
     reply = read_markdown(tell(play_objection(), "/ecos plan"))
 
     assert ("Worth a look" in reply, "Warnings" in reply) == (True, False)
+
+
+@pytest.mark.slow
+def test_pending_repair_has_buttons_in_place_of_its_commands():
+    harness = JointHarness(store=build_store())
+    harness.add(WEB, harness.issue)
+    harness.settle()
+    library, dependent = (harness.join(harness.job()) for _ in range(2))
+    harness.comment_and_settle("anna", dependent, "/ecos repair round half to even")
+    path = f"/review/gerivdb/{harness.plan.replace('#', '/')}"
+    anna = Visitor(harness, "anna")
+
+    page = anna.html(path)
+
+    assert not re.search("ecos (stop|merge)|Merge anyway", PageText(page).unfolded)
+    alone = re.search('href="([^"]*)">Merge it alone', page)[1]
+    assert [pull["item"] for pull in anna.json(alone)["pulls"]] == [f"gerivdb/{library}"]
+    assert not re.search("/actions/stop|>Merge it alone", Visitor(harness, "rita").html(path))
+
+    assert anna.post("/actions/stop", **parse_form_fields(page, "/actions/stop")).status_code == 303
+    harness.settle()
+    assert anna.json(path)["overview"]["merge"]["obstacles"] == []

@@ -152,7 +152,7 @@ async def _submit_answer(link: Link, viewer: Viewer, request: Request, *, accept
 def _build_return_path(change: LinkChange, link: Link, viewer: Viewer, request: Request) -> str:
     """Return the URL of the page that had the form, at the notice about ``change``."""
     row = format_item_path(viewer, _find_form_item(viewer, request))
-    page = "/related" if request.form.get("page") == "related" else f"/issues/{row}"
+    page = {"related": "/related", "plan": f"/masters/{row}"}.get(request.form.get("page", ""), f"/issues/{row}")
     return f"{page}?{urlencode({'change': change.value, 'link': format_link(link, viewer), 'row': row})}#change"
 
 

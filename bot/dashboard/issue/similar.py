@@ -22,6 +22,7 @@ from bot.orchestrator.say.audience import get_other_end
 from bot.record.link import Link
 from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS
 from bot.state.visibility import may_link_items
+from bot.work.graph import find_reachable
 from bot.work.linking import choose_work_link
 from bot.work.suggestions import list_suggestions
 
@@ -75,13 +76,31 @@ class SimilarItemFinder:
 
 
 async def describe_similar_items(item: IssueId, found: Found, viewer: Viewer) -> list[SimilarRow]:
-    """Describe the items that are similar to ``item``. A plan that is suggested for it has a row of its own."""
+    """Describe the items that are similar to ``item``. A plan that is suggested for it has a row of its own.
+
+    Left out is what belongs to ``item`` through other items, such as the pull request of one of a plan's issues.
+    """
     plans = {*list_suggesting_plans(item, viewer), found.match and found.match.plan}
-    return [
-        await _describe_similar_item(item, other, score, viewer)
+    rows = {
+        other: await _describe_similar_item(item, other, score, viewer)
         for other, score in found.similar
         if score >= MIN_SHOWN_SIMILARITY and other in viewer.audience.state.items and other not in plans
+    }
+    return [
+        row
+        for other, row in rows.items()
+        if row["linked"] or not (_is_work_of(other, item, viewer) or _is_work_of(item, other, viewer))
     ]
+
+
+def _is_work_of(item: IssueId, whole: IssueId, viewer: Viewer) -> bool:
+    graph = viewer.audience.work
+
+    def list_served_items(part: IssueId) -> list[IssueId]:
+        neighbours = graph.get_neighbours(part)
+        return [*graph.find_containing_items(part), *neighbours.implements, *neighbours.closes]
+
+    return whole in find_reachable(item, list_served_items)
 
 
 async def _describe_similar_item(item: IssueId, other: IssueId, score: float, viewer: Viewer) -> SimilarRow:

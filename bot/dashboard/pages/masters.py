@@ -13,6 +13,7 @@ from bot.dashboard.filters import ItemFilters
 from bot.dashboard.graphs.plan import build_plan_graph
 from bot.dashboard.home.needs import add_viewer_actions, find_open_pulls, group_plan_needs
 from bot.dashboard.home.rows import FoundNeeds
+from bot.dashboard.issue.links import describe_change
 from bot.dashboard.page import BotParts, NotFound, Page, Request, Viewer, format_iso_time
 from bot.dashboard.paging import parse_page_number
 from bot.dashboard.past_states import PastStates, build_past_viewer
@@ -83,6 +84,7 @@ async def show_plan(viewer: Viewer, request: Request) -> PlanPage:
         body = {**body, "advice": {"rows": advice_rows, "more": body["advice"]["more"]}}
         has_work = body["has_work_to_run"] and not _is_all_under_way(item, card, viewer)
         controls["buttons"] = await offer_buttons(viewer, item, has_work_to_run=has_work)
+        controls["change"] = await describe_change(request.query, viewer)
         controls["may_link"] = await viewer.has_permission(Permission.TRIAGE, item.repo)
     return {
         **head,

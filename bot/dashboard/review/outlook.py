@@ -1,6 +1,6 @@
 """Lays out for the review page what a merge would come to, with its obstacles and warnings."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
 from copy import replace
 from dataclasses import dataclass
@@ -49,7 +49,11 @@ class MergeNotice:
     failure: WordedFinding | None = None
     """The finding that names the failing tests, if these stop the merge. The page shows it in place of ``words``."""
     fact: str = ""
-    """The ``words`` without their commands, if the page has a control for the repair that they advise."""
+    """The ``words`` without their commands, if the page has a control for what they advise."""
+    repaired: NamedItem | None = None
+    """The item at which the viewer can cancel the repair that the merge waits for."""
+    can_merge_alone: bool = False
+    """Whether only a pull request that depends on it holds it back, and the viewer may merge it without that one."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -107,11 +111,14 @@ def describe_outlook(
     review: Review,
     is_incomplete: bool,
     keeps_backticks: bool,
+    stoppable: Collection[IssueId],
 ) -> MergeOutlook:
-    """Describe ``prospect`` for a review that has ``rows``."""
+    """Describe ``prospect`` for a review that has ``rows``. ``stoppable`` is from ``list_stoppable_repairs``."""
     listed = {pull: rows[pull] for pull in prediction.listed if pull in rows}
     stops = [
-        _describe_stop(pull, row, prediction, audience) for pull, row in listed.items() if prediction.will_stop(pull)
+        _describe_stop(pull, row, prediction, audience, stoppable)
+        for pull, row in listed.items()
+        if prediction.will_stop(pull)
     ]
     warnings = review.warnings if listed else []
     notices = [MergeNotice(row.item, row.words, row.is_in_verdict, review.has_own_section(row)) for row in warnings]
@@ -140,7 +147,9 @@ def describe_outlook(
     return replace(outlook, answer=_name_answer(outlook, {row.state for row in review.reverts}))
 
 
-def _describe_stop(pull: IssueId, row: PullRow, prediction: MergePrediction, audience: Audience) -> MergeNotice:
+def _describe_stop(
+    pull: IssueId, row: PullRow, prediction: MergePrediction, audience: Audience, stoppable: Collection[IssueId]
+) -> MergeNotice:
     halts = [halted for halted in prediction.halted if halted.pull == pull]
     causes = (halted.note.cause for halted in halts if halted.note)
     failures = (
@@ -150,11 +159,35 @@ def _describe_stop(pull: IssueId, row: PullRow, prediction: MergePrediction, aud
         if reason.cause is FindingKind.NEW_FAILURES and reason.commit == row.head
     )
     failure = next(failures, None) if MergeCause.TEST_FAILED in causes else None
-    fact = ""
-    if row.may_ask and len(halts) == 1 and _is_conflict_or_failed_check(halts[0]):
-        lines = lay_out_halt(halts[0], pull, audience, audience.state.policy.language)
-        fact = strip_markdown(get_fact(lines), keeps_backticks=True)
-    return MergeNotice(row.item, row.left_out or "", failure=failure, fact=fact)
+    notice = MergeNotice(row.item, row.left_out or "", failure=failure)
+    if len(halts) != 1:
+        return notice
+    (halted,) = halts
+    if (repaired := _find_repaired_item(halted)) and repaired in stoppable:
+        notice = replace(notice, repaired=name_item(repaired, audience))
+    elif row.may_merge and _is_held_by_dependent(halted):
+        notice = replace(notice, can_merge_alone=True)
+    elif not (row.may_ask and _is_conflict_or_failed_check(halted)):
+        return notice
+    lines = lay_out_halt(halted, pull, audience, audience.state.policy.language)
+    return replace(notice, fact=strip_markdown(get_fact(lines), keeps_backticks=True))
+
+
+async def list_stoppable_repairs(prediction: MergePrediction, viewer: Viewer) -> list[IssueId]:
+    """List the items at which the viewer may cancel a repair that stops the merge."""
+    items = filter(viewer.audience.can_see_item, filter(None, map(_find_repaired_item, prediction.halted)))
+    return [item for item in items if await viewer.has_permission(Permission.TRIAGE, item.repo)]
+
+
+def _find_repaired_item(halted: HaltedPull) -> IssueId | None:
+    note = halted.note
+    return note.items[0] if note and note.cause is MergeCause.REPAIR_PENDING and note.items else None
+
+
+def _is_held_by_dependent(halted: HaltedPull) -> bool:
+    """A dependent whose checks never start has other advice."""
+    causes = (MergeCause.DEPENDENT_STOPPED, MergeCause.DEPENDENT_DROPPED, MergeCause.DEPENDENT_BROKEN)
+    return halted.note is not None and halted.note.cause in causes and not halted.note.unstarted
 
 
 def _is_conflict_or_failed_check(halted: HaltedPull) -> bool:

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from bot.basics.vocabulary import IssueId
 from bot.dashboard.page import Viewer
 from bot.dashboard.plan_stage import may_see_plan_cost
-from bot.dashboard.review.outlook import MergeOutlook, describe_outlook, has_unshown_head
+from bot.dashboard.review.outlook import MergeOutlook, describe_outlook, has_unshown_head, list_stoppable_repairs
 from bot.dashboard.review.rows import PullRow
 from bot.dashboard.runs.rows import UsageRow
 from bot.dashboard.runs.usage import describe_reviews
@@ -76,6 +76,7 @@ async def build_overview(
             review=review,
             is_incomplete=is_incomplete,
             keeps_backticks=keeps_backticks,
+            stoppable=await list_stoppable_repairs(prediction, viewer),
         ),
         next_step=describe_step(step, audience, state.policy.language),
         may_repair=await viewer.has_permission(get_right_to_ask(step.item, state), step.item.repo),
