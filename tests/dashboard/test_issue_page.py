@@ -165,6 +165,9 @@ def render(text: str) -> str:
         ("`api#1`", "<code>api#1</code>"),
         ("(https://example.org/a).", ">https://example.org/a</a>)."),
         ("![A chart](https://example.org/a.png)", ">A chart</a>"),
+        ('<img width="9" alt="A" src="https://example.org/a?b&amp;c" />', '<a href="https://example.org/a?b&amp;c"'),
+        ("[The docs][1]\n\n[1]: https://example.org/a", ">The docs</a>"),
+        pytest.param("- [ ] Do *this*, `that` and [more](https://example.org/a).\n" * 1_100, "<em>", id="longest"),
         ("<details><summary>More</summary>", "<details><summary>More</summary>"),
     ],
 )
@@ -178,6 +181,7 @@ def test_description_is_rendered_as_on_github(text: str, expected: str) -> None:
     [
         "<script>alert(1)</script>",
         "<img src=x onerror=alert(1)> </div> <form> <b>",
+        """<img src="javascript:alert(1)"> <img src="https://example.org/&quot;onclick=alert(1)" onerror=alert(1)>""",
         "<details ontoggle=alert(1)>",
         "[x](javascript:alert(1)) [y](/sign-out) ![z](data:image/png;base64,AA)",
         'https://example.org/"onclick="alert(1) [![<i>"](https://example.org/a)](https://example.org/b)',
@@ -206,3 +210,38 @@ def test_form_offers_each_relation_in_one_group(harness: AgentHarness) -> None:
     groups = Visitor(harness, "tom").json(PAGE)["links"]["relations"].values()
 
     assert sorted(value for group in groups for value in group if not value.startswith("-")) == sorted(Relation)
+
+
+@pytest.mark.slow
+def test_section_is_shown_once_after_a_person_has_edited_the_description() -> None:
+    harness = SectionPageHarness()
+    harness.approve("**On track**")
+    harness.edit_body("anna", "WAZAA#29", "More. " + harness.get_body("WAZAA#29"))
+    harness.settle()
+    assert Visitor(harness).html("/issues/gerivdb/WAZAA/29").count("On track") == 1
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "text",
+    [
+        "![" * 32_000,
+        ("|a" * 250 + "|\n" + "|-" * 250 + "|\n" + "a\n" * 250 + "\n") * 40,
+        f"[a]: https://example.org/{'x' * 3_000}\n\n" + "[a] " * 8_000,
+    ],
+    ids=["brackets", "missing cells", "repeated address"],
+)
+def test_description_that_would_take_long_to_render_is_shown_as_text(text: str) -> None:
+    assert render(f"{text}<hr>") == f"<pre>{text}&lt;hr&gt;</pre>"
+
+
+@pytest.mark.slow
+def test_address_of_a_comment_or_on_another_host_does_not_lead_to_the_issues_page(harness: AgentHarness) -> None:
+    url = "https://github.com/gerivdb/FLUENCE/issues/20"
+    others = [f"{url}#issuecomment-7", url.replace("github.com", "example.org")]
+    harness.edit_body("anna", ISSUE, " ".join((url, *others)))
+    harness.settle()
+
+    html = Visitor(harness).json(PAGE)["description_html"]
+
+    assert re.findall('href="(.*?)"', html) == ["/issues/gerivdb/FLUENCE/20", *others]

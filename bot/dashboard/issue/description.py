@@ -3,9 +3,11 @@
 import re
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache
-from html import escape
+from html import escape, unescape
 
 from markdown_it import MarkdownIt
+from markdown_it.rules_block import StateBlock
+from markdown_it.rules_inline import StateInline
 from markdown_it.token import Token
 
 from bot.basics.vocabulary import IssueId
@@ -15,10 +17,19 @@ from bot.dashboard.submitting import format_item_path
 from bot.features.plans.drafts.table import SECTION_TABLES, is_section_edited_by_person
 from bot.text.hidden_text import strip_hidden_text
 
+MAX_PARSER_STEPS = 100_000
+"""Anybody can open an issue, and one that is full of ``[`` would take the parser seconds."""
+MAX_BLOCK_TOKENS = 30_000
+"""A table's missing cells are filled in, so that a few characters can give millions."""
+MAX_LINK_CHARS = 500_000
+"""The most characters of all addresses and their titles. Each ``[name]`` repeats those of its definition."""
+
 _KEPT_TAG = re.compile(r"</?(?:details|summary|sub|sup|kbd)>|<details open>|<br ?/?>")
 """Matches the HTML that stays. None of it has an effect beyond the element around the description."""
 _DROPPED_TAG = re.compile(r"</?(?:b|i|em|strong)>")
 """A browser would carry these on through the rest of the page if they are not closed."""
+_IMAGE_TAG = re.compile(r"""<img(?=\s)[^<>]*?\ssrc="(?P<url>https?://[^"\s]+)"[^<>]*>""")
+"""GitHub writes a pasted screenshot so."""
 _CHECKBOX = re.compile(r"\[([ xX])\] ")
 _URL_OR_REFERENCE = re.compile(
     r"(?P<url>https?://[^\s<>]*[^\s<>.,:;!?)\]'\"])|(?<![\w./#-])(?P<reference>[\w./-]{0,140}#[0-9]{1,11})\b"
@@ -26,12 +37,22 @@ _URL_OR_REFERENCE = re.compile(
 _LINK_RELATIONS = "nofollow noreferrer"
 
 
+class _TooComplexError(Exception):
+    """Raised for a text whose rendering would take too long."""
+
+
 def render_description(item: IssueId, text: str, viewer: Viewer) -> str:
     """Render ``text``, which people wrote in ``item``, and its approved sections as HTML. Call it in a thread."""
 
+    @cache
     def find_page(reference: str) -> str | None:
         named = find_named_item(reference, item, viewer.audience.state)
-        return f"/issues/{format_item_path(viewer, named)}" if named else None
+        if named is None:
+            return None
+        # The address of a comment, of a diff, or on another host leads to more than the item.
+        if "://" in reference and reference.replace("/pull/", "/issues/") != viewer.audience.format_item_url(named):
+            return None
+        return f"/issues/{format_item_path(viewer, named)}"
 
     return "".join(render_github_markdown(part, find_page) for part in (text, *_read_sections(item, viewer)))
 
@@ -59,7 +80,11 @@ def render_github_markdown(text: str, find_page: Callable[[str], str | None]) ->
     ``find_page`` returns the path for a reference such as ``api#12``, or None if that stays text.
     """
     parser = _get_parser()
-    tokens = parser.parse(text)
+    try:
+        tokens = parser.parse(text, {"steps": 0})
+        _limit_link_chars(tokens)
+    except _TooComplexError:
+        return f"<pre>{escape(text)}</pre>"
     for index, token in enumerate(tokens):
         token.attrs.pop("style", None)  # a column's alignment
         if token.type.startswith("heading_"):
@@ -77,7 +102,29 @@ def _get_parser() -> MarkdownIt:
     parser.validateLink = lambda url: url.startswith(("https://", "http://"))  # type: ignore[method-assign]
     parser.add_render_rule("markup", lambda _, tokens, index, *__: tokens[index].content)
     parser.add_render_rule("html_inline", _render_inline_html)
+    parser.inline.ruler.before("text", "limit_steps", _limit_steps)
+    # The rules that may end a quote are also asked at each row of a table.
+    parser.block.ruler.before("table", "limit_blocks", _limit_blocks, {"alt": ["blockquote"]})
     return parser
+
+
+def _limit_steps(state: StateInline, _: bool) -> bool:
+    state.env["steps"] += 1 + state.level  # Each open bracket reads the rest again.
+    if state.env["steps"] > MAX_PARSER_STEPS:
+        raise _TooComplexError
+    return False
+
+
+def _limit_blocks(state: StateBlock, *_: object) -> bool:
+    if len(state.tokens) > MAX_BLOCK_TOKENS:
+        raise _TooComplexError
+    return False
+
+
+def _limit_link_chars(tokens: Sequence[Token]) -> None:
+    values = (value for token in tokens for child in token.children or () for value in child.attrs.values())
+    if sum(len(str(value)) for value in values) > MAX_LINK_CHARS:
+        raise _TooComplexError
 
 
 def _render_inline_html(_: object, tokens: Sequence[Token], index: int, *__: object) -> str:
@@ -106,14 +153,20 @@ def _add_links(line: Sequence[Token], find_page: Callable[[str], str | None]) ->
             is_in_link = True
         elif token.type == "link_close":
             is_in_link = False
-        if token.type == "image":
-            url = str(token.attrs["src"])
-            label = token.content or url
+        if url := _find_image_url(token):
+            label = token.content if token.type == "image" and token.content else url
             yield _build_markup(escape(label) if is_in_link else _format_link(url, label))
         elif token.type == "text" and not is_in_link:
             yield _build_markup(_link_words(token.content, find_page))
         else:
             yield token
+
+
+def _find_image_url(token: Token) -> str | None:
+    if token.type == "image":
+        return str(token.attrs["src"])
+    tag = _IMAGE_TAG.fullmatch(token.content) if token.type == "html_inline" else None
+    return unescape(tag["url"]) if tag else None
 
 
 def _link_words(text: str, find_page: Callable[[str], str | None]) -> str:
