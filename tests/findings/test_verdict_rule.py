@@ -342,7 +342,7 @@ def test_verdict_names_withheld_files_and_takes_no_failure_without_them_for_an_o
     verdict = word_verdict(list_commit_findings([judged]), language)
 
     assert verdict.result == result
-    assert not any("remain" in reason.words or "demeure" in reason.words for reason in verdict.reasons)
+    assert not any("already occur" in reason.words or "déjà sur" in reason.words for reason in verdict.reasons)
     assert (".env",) in [remark.names for remark in verdict.reasons[0].details]
     assert split_checking_commands(["test"], judged) == (["test"] * run.has_passed, [])
 

@@ -20,10 +20,11 @@ import pytest
 from bot.api.arguments import Arguments
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import DAY, Instant, Permission, RepoName
-from bot.dashboard import actions, plan, viewers
+from bot.dashboard import actions, plan, profile_forms, viewers
 from bot.dashboard.forecast import forecast_completion
 from bot.dashboard.graphs.ecosystem import DependencyMap
 from bot.dashboard.home.rows import Reviews
+from bot.dashboard.issue.link_forms import LINK_FORMS
 from bot.dashboard.page import Forbidden, NotFound, Page, Request, Viewer
 from bot.dashboard.pages import activity, agents, deliveries, ecosystem, home, masters, search
 from bot.dashboard.runs import pages as runs
@@ -266,6 +267,12 @@ class World:
                 or applied != self.harness.state.applied_index
             ):
                 raise PropertyViolated(f"{path} tells what is hidden from what does not exist")
+        here = f"gerivdb/{CHORE.replace('#', '/')}"
+        for path in LINK_FORMS:
+            links = (f"{here} uses {form['item']}" for form in forms)
+            sent = [visitor.post(path, item=here, link=link) for link in links]
+            if len({(response.status_code, response.text) for response in sent}) > 1:
+                raise PropertyViolated(f"{path} tells a link's hidden end from one that does not exist")
         run = self.examples[-1]
         own = {"item": f"gerivdb/WAZAA/{run['number']}", "profile": "coder", "text": "Yes"}
         for path in actions.FORM_HANDLERS:
@@ -432,7 +439,7 @@ def test_page_comparison_detects_a_planted_leak_of_hidden_data(leak: str, monkey
 
 @pytest.mark.long
 def test_form_comparison_detects_a_planted_leak_of_a_hidden_profile(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(actions, "can_see_profile", lambda *_: True)
+    monkeypatch.setattr(profile_forms, "can_see_profile", lambda *_: True)
 
     with pytest.raises(PropertyViolated):
         compare(parted(0), World.posts)
