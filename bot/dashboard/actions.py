@@ -10,6 +10,7 @@ from functools import partial
 from bot.basics.errors import Outage, UserMistake
 from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, Permission, TextId
+from bot.dashboard.controls import Operation
 from bot.dashboard.drafts import forms as draft_forms
 from bot.dashboard.issue.link_forms import LINK_FORMS
 from bot.dashboard.page import BotParts, Forbidden, FormNotice, FormPage, Request, Viewer
@@ -21,10 +22,10 @@ from bot.dashboard.review.feedback.forms import FEEDBACK_BUTTONS
 from bot.dashboard.review.progress import READ_ROUTE, VIEWED_ROUTE, handle_read, handle_viewed
 from bot.dashboard.review.reverting import handle_revert
 from bot.dashboard.review.workflows import handle_workflow_approval
+from bot.dashboard.runs.access import may_start_agents
 from bot.dashboard.starting.adoption import handle_adoption
 from bot.dashboard.starting.buttons import (
     act_as_operator,
-    may_start_agents,
     record_together_choice,
 )
 from bot.dashboard.starting.plan_files import SPLIT_REFUSAL_TEXTS, adapt_refusal_to_sandbox, find_file
@@ -130,7 +131,7 @@ async def _handle_silence(viewer: Viewer, request: Request, *, command: str) -> 
 
 async def _handle_recurring_change_end(viewer: Viewer, request: Request) -> None:
     assert viewer.user is not None
-    plan = await authorize_form_item(viewer, request, Permission.WRITE)
+    plan = await authorize_form_item(viewer, request, Operation.END_RECURRING_CHANGE.permission)
     await _submit_or_raise(viewer, request, DashboardCommandSubmitted(plan, viewer.user, ("orders", "--end")))
 
 

@@ -3,18 +3,19 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from enum import StrEnum
-from typing import assert_never
 
 from bot.basics.vocabulary import IssueId, Permission
 from bot.dashboard.page import BotParts, Viewer
-from bot.dashboard.runs.access import can_see_profile, is_profile_owner, may_read_transcript
-from bot.dashboard.submitting import find_item_by_path, format_item_path
+from bot.dashboard.runs.access import can_see_profile, is_profile_owner, may_read_transcript, may_start_agents
+from bot.dashboard.submitting import FORM_PERMISSION, find_listed_item, format_item_path, has_permission_at
 from bot.features.agents.claims.rules import identify_wait_for_person
+from bot.features.agents.runs.bookings.limits import build_budget
 from bot.features.agents.runs.turn import DAILY_LIMITS, Turn, TurnCause
 from bot.features.agents.runs.turns.finder import find_approval_subject
 from bot.features.oversight.awareness.needs import Entry, NeedKind
 from bot.features.oversight.awareness.next_step.step import StepKind
 from bot.features.oversight.awareness.signal import AwarenessRuleId, AwarenessSignal
+from bot.features.oversight.review.data import NamedItem
 from bot.features.plans.drafts.handlers import APPROVAL_PERMISSION
 from bot.features.pulls.merging.observed.dropped_work import can_drop_take_out, list_dropped_issues
 from bot.record.clients import AgentAttemptEnding
@@ -48,6 +49,12 @@ class Operation(StrEnum):
     SILENCE_FOR_GOOD = "silence-for-good"
     SPLIT = "split"
 
+    @property
+    def permission(self) -> Permission:
+        """The least role in the item's repository. The control is offered by it, and its form checks it."""
+        changes_work = (Operation.APPROVE_WORKFLOWS, Operation.DROP, Operation.END_RECURRING_CHANGE, Operation.REVERT)
+        return Permission.WRITE if self in changes_work else FORM_PERMISSION
+
 
 @dataclass(frozen=True)
 class Control:
@@ -62,19 +69,19 @@ class Control:
 
 _STEP_PERMISSIONS = {
     StepKind.APPROVE: APPROVAL_PERMISSION,
-    StepKind.UNBLOCK: Permission.TRIAGE,
-    StepKind.REPAIR: Permission.TRIAGE,
-    StepKind.CLOSE: Permission.TRIAGE,
+    StepKind.UNBLOCK: FORM_PERMISSION,
+    StepKind.REPAIR: Operation.SEND_FEEDBACK.permission,
+    StepKind.CLOSE: FORM_PERMISSION,
 }
 """The buttons of the other steps only offer to read a page, which checks the access to its own controls."""
 RAISABLE_LIMITS = (*DAILY_LIMITS, TurnCause.OPEN_PULL_REQUESTS)
 _ENDINGS_OF_COMMANDS = (AgentAttemptEnding.SETUP_FAILED, AgentAttemptEnding.BASE_FAILED)
 
 
-async def may_take_step(kind: StepKind, item: IssueId, viewer: Viewer) -> bool:
+async def may_take_step(kind: StepKind, item: NamedItem, viewer: Viewer) -> bool:
     """Tell whether the viewer gets the button of the next step of ``item``."""
     needed = _STEP_PERMISSIONS.get(kind)
-    return needed is None or await viewer.has_permission(needed, item.repo)
+    return needed is None or await has_permission_at(needed, item, viewer)
 
 
 def list_entry_controls(entry: Entry, viewer: Viewer) -> list[Control]:
@@ -203,8 +210,16 @@ async def select_usable_controls(controls: Sequence[Control], viewer: Viewer, pa
     return [control for control in controls if await _may_use(control, viewer, parts)]
 
 
+async def shows_commands(usable: Sequence[Control], item: NamedItem, viewer: Viewer) -> bool:
+    """Tell whether a page names the commands of its advice, since the viewer may give them and has no control."""
+    if any(control.operation is not Operation.SILENCE for control in usable):
+        return False
+    return viewer.user is None or await has_permission_at(FORM_PERMISSION, item, viewer)
+
+
 async def _may_use(control: Control, viewer: Viewer, parts: BotParts) -> bool:
-    item = find_item_by_path(viewer, control.target)
+    if (item := find_listed_item(viewer, control.target)) is None:
+        return False
     match control.operation:
         case Operation.REVIEW:
             return True
@@ -212,21 +227,10 @@ async def _may_use(control: Control, viewer: Viewer, parts: BotParts) -> bool:
             return await may_read_transcript(viewer, parts, item)
         case Operation.RAISE_LIMIT | Operation.RESUME | Operation.RETRY:
             agent = find_agent_by_name(control.fields["profile"], parts.state)
-            return bool(agent and can_see_profile(viewer, agent, parts) and is_profile_owner(viewer, agent, parts))
+            if not (agent and can_see_profile(viewer, agent, parts) and is_profile_owner(viewer, agent, parts)):
+                return False
+            return not build_budget(agent.name, parts.state, parts.now()).lacks_capacity
         case Operation.APPROVE_TEXT | Operation.EDIT_COMMANDS | Operation.RUN:
-            return viewer.operates and await viewer.has_permission(Permission.TRIAGE, item.repo)
-        case Operation.APPROVE_WORKFLOWS | Operation.DROP | Operation.END_RECURRING_CHANGE | Operation.REVERT:
-            return await viewer.has_permission(Permission.WRITE, item.repo)
-        case (
-            Operation.ALLOW
-            | Operation.CLOSE_ON_GITHUB
-            | Operation.EDIT_LINKS
-            | Operation.RELEASE
-            | Operation.SEND_FEEDBACK
-            | Operation.SILENCE
-            | Operation.SILENCE_FOR_GOOD
-            | Operation.SPLIT
-        ):
-            return await viewer.has_permission(Permission.TRIAGE, item.repo)
+            return await may_start_agents(viewer, item.repo)
         case _:
-            assert_never(control.operation)
+            return await viewer.has_permission(control.operation.permission, item.repo)

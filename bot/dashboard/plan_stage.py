@@ -14,6 +14,7 @@ from bot.features.oversight.awareness.next_step.plan_stage import describe_plan_
 from bot.features.oversight.awareness.next_step.step import StepKind
 from bot.features.oversight.awareness.stage.description import StageDescription
 from bot.features.oversight.awareness.stage.usage import PlanUsage, sum_plan_usage
+from bot.features.oversight.review.data import NamedItem
 
 
 @dataclass(frozen=True, slots=True)
@@ -35,11 +36,12 @@ async def build_stage_card(viewer: Viewer, parts: BotParts, plan: IssueId) -> St
     if cached is None:
         return StageCard()
     stage, step, usage = cached
-    return StageCard(await remove_forbidden_step(stage, step, plan, viewer), await _describe_usage(viewer, usage))
+    offered = await remove_forbidden_step(stage, step, viewer.describe_item(plan), viewer)
+    return StageCard(offered, await _describe_usage(viewer, usage))
 
 
 async def remove_forbidden_step(
-    stage: StageDescription, step: StepKind, plan: IssueId, viewer: Viewer
+    stage: StageDescription, step: StepKind, plan: NamedItem, viewer: Viewer
 ) -> StageDescription:
     """Return ``stage``, without the button of the next ``step`` if the viewer may not take that."""
     return stage if await may_take_step(step, plan, viewer) else replace(stage, next_text="", next_path="")

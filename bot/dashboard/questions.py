@@ -3,6 +3,7 @@
 from typing import TypedDict
 
 from bot.basics.vocabulary import IssueId, Permission, TextId
+from bot.dashboard.controls import Operation
 from bot.dashboard.page import Viewer, format_iso_time
 from bot.dashboard.submitting import format_item_path
 from bot.features.agents.tools.answering import MAX_ANSWER_LENGTH
@@ -45,7 +46,7 @@ async def describe_open_question(viewer: Viewer, item: IssueId) -> QuestionRow |
         "not_planned": pending.not_planned,
         "needs_no_change": pending.unchanged_in is not None,
         "has_revert_failed": has_failed,
-        "may_drop": has_failed and await viewer.has_permission(Permission.WRITE, item.repo),
+        "may_drop": has_failed and await viewer.has_permission(Operation.DROP.permission, item.repo),
         "version": pending.text if may_answer else None,
         "longest": MAX_ANSWER_LENGTH,
     }

@@ -119,7 +119,6 @@ def get_template_environment(language: Language) -> Environment:
     environment.globals.update(count_filled_cells=count_filled_cells)
     environment.globals.update(group_equal=group_equal, group_repeated=group_repeated)
     environment.filters["with_code"] = render_code_spans
-    environment.filters["fact"] = get_fact
     environment.filters["revealed"] = reveal_hidden_characters
     environment.filters["translated"] = translations.gettext
     environment.filters["status_word"] = lambda status: str(TEXTS[language].status(value=status))

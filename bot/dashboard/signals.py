@@ -4,17 +4,16 @@ from collections.abc import Sequence
 from copy import replace
 from dataclasses import dataclass, field
 
-from bot.basics.vocabulary import DraftId, IssueId, Permission
+from bot.basics.vocabulary import DraftId, IssueId
 from bot.dashboard.controls import (
     Control,
-    Operation,
     find_request_version,
     list_entry_controls,
     list_signal_controls,
     select_usable_controls,
+    shows_commands,
 )
 from bot.dashboard.page import BotParts, Viewer, format_iso_time
-from bot.dashboard.submitting import find_item_by_path
 from bot.features.agents.runs.turn import TurnCause
 from bot.features.agents.runs.turns.finder import find_approval_subject
 from bot.features.oversight.awareness.drafts import find_drafts
@@ -126,15 +125,8 @@ async def offer_controls(rows: Sequence[SignalRow], viewer: Viewer, parts: BotPa
     offered = []
     for row in rows:
         controls = await select_usable_controls(row.controls, viewer, parts)
-        has_remedy = any(control.operation is not Operation.SILENCE for control in controls)
-        repo = find_named_item(row.item, viewer).repo
-        is_reader = viewer.user is not None and not await viewer.has_permission(Permission.TRIAGE, repo)
-        offered.append(replace(row, controls=controls, shows_commands=not (has_remedy or is_reader)))
+        offered.append(replace(row, controls=controls, shows_commands=await shows_commands(controls, row.item, viewer)))
     return offered
-
-
-def find_named_item(item: NamedItem, viewer: Viewer) -> IssueId:
-    return find_item_by_path(viewer, f"{item.repository}/{item.number}")
 
 
 def _name_evidence(items: Sequence[IssueId], viewer: Viewer) -> Evidence:

@@ -7,6 +7,7 @@ from bot.basics.errors import Outage, UserMistake
 from bot.basics.vocabulary import IssueId, Permission
 from bot.dashboard.page import BotParts, Forbidden, NotFound, Request, Viewer
 from bot.dashboard.translation import message
+from bot.features.oversight.review.data import NamedItem
 from bot.orchestrator.say.replies import render_reply
 from bot.record.inbound import FeatureInbound
 from bot.record.message import Message, MistakeKind, MistakeNoted
@@ -16,6 +17,8 @@ from bot.text.markdown.strip import strip_markdown
 
 DECISION_TIMEOUT_SECONDS = 20.0
 """How long a submitted form waits for the bot's decision."""
+FORM_PERMISSION = Permission.TRIAGE
+"""The role that a form needs in its item's repository, unless it names another."""
 _PAGE_OUTDATED_MESSAGE = message("This has changed since you loaded the page. Go back, reload, and read it again.")
 _NO_RIGHT_MESSAGE = message(
     "Your role on GitHub does not allow this. A draft needs write access in its repository, all else triage access."
@@ -43,6 +46,23 @@ def find_item_by_path(viewer: Viewer, path: str) -> IssueId:
     return viewer.find_item(*names)
 
 
+def find_listed_item(viewer: Viewer, path: str) -> IssueId | None:
+    """Return the item ``OWNER/REPO/NUMBER`` of a page's row, or None if the viewer's state has no such name.
+
+    A cached row can be older or newer than that state, as just after a repository is renamed.
+    """
+    try:
+        return find_item_by_path(viewer, path)
+    except NotFound:
+        return None
+
+
+async def has_permission_at(needed: Permission, item: NamedItem, viewer: Viewer) -> bool:
+    """Tell whether the viewer has the role ``needed`` in the repository of a row's ``item``."""
+    found = find_listed_item(viewer, f"{item.repository}/{item.number}")
+    return found is not None and await viewer.has_permission(needed, found.repo)
+
+
 async def submit_for_decision(parts: BotParts, inbound: FeatureInbound, *texts: Text) -> Sequence[Message]:
     """Submit ``inbound`` to the bot, and return the messages of its decision. Raises Outage if it takes too long."""
     try:
@@ -66,7 +86,7 @@ def raise_if_refused(answers: Sequence[Message], item: IssueId, viewer: Viewer) 
         raise UserMistake(strip_markdown(text))
 
 
-async def authorize_form_item(viewer: Viewer, request: Request, needed: Permission = Permission.TRIAGE) -> IssueId:
+async def authorize_form_item(viewer: Viewer, request: Request, needed: Permission = FORM_PERMISSION) -> IssueId:
     """Return the item that the form names, after checking that the viewer has the ``needed`` role in its repository.
 
     The check comes first, so that a viewer who lacks the role adds nothing to the log.

@@ -4,12 +4,14 @@ import re
 from collections.abc import Callable
 from copy import replace
 from dataclasses import dataclass
+from types import SimpleNamespace
 
 import pytest
 
 from bot.basics.vocabulary import DraftId, IssueId
-from bot.dashboard import signals
+from bot.dashboard import cache, signals
 from bot.dashboard.pages import home
+from bot.features.agents.runs.bookings import limits
 from bot.features.agents.runs.turn import Turn, TurnCause
 from bot.features.oversight.awareness.needs import Entry, NeedKind
 from bot.features.oversight.awareness.next_step.finder import StepFinder
@@ -232,3 +234,30 @@ def test_need_is_hidden_by_its_button_and_shown_again_from_the_plan() -> None:
     anna.post("/actions/unsilence", **parse_form_fields(plan_page, "/actions/unsilence"))
 
     assert anna.json("/")["dropped"]["total"] == 1
+
+
+def test_profile_with_capacity_0_gets_its_command_since_resume_would_not_help(monkeypatch: pytest.MonkeyPatch) -> None:
+    harness = RunHarness()
+    item = harness.get_item_id(harness.issue)
+    turn = Turn(item, TurnCause.PAUSED, profile=PROFILE)
+    show_only(Entry("key", NeedKind.STALLED, item, turns=(turn,)), monkeypatch)
+    monkeypatch.setattr(limits, "build_roster", lambda _: {PROFILE: SimpleNamespace(capacity=0)})
+
+    html = read_needs(harness, OWNER)
+
+    assert "/actions/resume" not in html
+    assert "ecos team" in html
+
+
+def test_home_that_lags_behind_a_renamed_repository_is_still_found(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(cache, "LARGE_INSTALLATION_ITEMS", 0)
+    harness = RunHarness()
+    harness.end(harness.job(), AgentAttemptEnding.SETUP_FAILED)
+    ask_for_draft(harness)
+    anna = Visitor(harness, OWNER)
+    anna.html("/")
+
+    harness.act(acts.RenameRepository(OWNER, WAZAA, "Bazaar"))
+    harness.wait(1_000)
+
+    assert anna.get("/").status_code == 200

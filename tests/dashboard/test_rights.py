@@ -21,9 +21,8 @@ from bot.dashboard.pages.deliveries import _refers_only_to, may_open_cause
 from bot.dashboard.review import dropping
 from bot.dashboard.review.proofs import fit_plan_review
 from bot.dashboard.runs import pages as run_pages
-from bot.dashboard.runs.access import can_see_profile, may_read_transcript
+from bot.dashboard.runs.access import can_see_profile, may_read_transcript, may_start_agents
 from bot.dashboard.runs.usage import may_see_cost
-from bot.dashboard.starting.buttons import may_start_agents
 from bot.dashboard.starting.command_forms import handle_command_buttons
 from bot.dashboard.starting.preflight import describe_preflight
 from bot.dashboard.submitting import PageOutdated

@@ -11,7 +11,7 @@ from bot.dashboard.page import BotParts, Viewer, format_iso_time
 from bot.dashboard.plan import PlanPresenter
 from bot.dashboard.questions import describe_open_question
 from bot.dashboard.runs.pages import build_run_rows, list_paused_profiles
-from bot.dashboard.signals import DraftRow, build_draft_row, build_entry_row, find_named_item, offer_controls
+from bot.dashboard.signals import DraftRow, build_draft_row, build_entry_row, offer_controls
 from bot.features.oversight.awareness.needs import Entry, NeedKind, collect_needs, is_stopped
 from bot.features.oversight.awareness.next_step.finder import StepFinder
 from bot.features.oversight.awareness.next_step.step import StepKind
@@ -132,12 +132,11 @@ async def add_viewer_actions(found: FoundNeeds, viewer: Viewer, parts: BotParts)
 
 
 async def _offer_approval(row: DraftRow, viewer: Viewer) -> DraftRow:
-    return replace(row, may_approve=await may_take_step(StepKind.APPROVE, find_named_item(row.item, viewer), viewer))
+    return replace(row, may_approve=await may_take_step(StepKind.APPROVE, row.item, viewer))
 
 
 async def _offer_step[Row: (ReviewRow, PlanToReview)](row: Row, viewer: Viewer) -> Row:
-    item = find_named_item(row.item, viewer)
-    return replace(row, may_take_step=await may_take_step(row.next_step.kind, item, viewer))
+    return replace(row, may_take_step=await may_take_step(row.next_step.kind, row.item, viewer))
 
 
 def _describe_reviews(entries: Sequence[Entry], viewer: Viewer) -> Reviews:

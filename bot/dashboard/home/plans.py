@@ -11,7 +11,7 @@ from bot.dashboard.page import Viewer
 from bot.dashboard.plan import PlanPresenter
 from bot.dashboard.plan_rows import SummaryRow
 from bot.dashboard.plan_stage import remove_forbidden_step
-from bot.dashboard.signals import build_draft_rows, find_named_item
+from bot.dashboard.signals import build_draft_rows
 from bot.features.oversight.awareness.needs import Entry
 from bot.features.oversight.awareness.next_step.finder import StepFinder
 from bot.features.oversight.awareness.next_step.plan_stage import describe_plan_stage
@@ -70,7 +70,7 @@ async def offer_next_step(row: PlanRow, viewer: Viewer) -> PlanRow:
     stage = row["stage"]
     if stage is None or row["next_step"] is None:
         return row
-    offered = await remove_forbidden_step(stage, row["next_step"], find_named_item(row["item"], viewer), viewer)
+    offered = await remove_forbidden_step(stage, row["next_step"], row["item"], viewer)
     return {**row, "stage": offered}
 
 

@@ -4,7 +4,7 @@ from typing import TypedDict
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import IssueId, Permission
-from bot.dashboard.controls import Control, Operation, iter_turn_controls, select_usable_controls
+from bot.dashboard.controls import Control, Operation, iter_turn_controls, select_usable_controls, shows_commands
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.issue.description import has_section_edited_on_github, render_description
 from bot.dashboard.issue.labels import LabelNames
@@ -18,12 +18,12 @@ from bot.dashboard.issue.similar import (
 )
 from bot.dashboard.page import BotParts, Page, Request, Viewer
 from bot.dashboard.questions import QuestionRow, describe_open_question
+from bot.dashboard.runs.access import may_start_agents
 from bot.dashboard.runs.pages import describe_run
 from bot.dashboard.runs.rows import AttemptRow, RunRow
 from bot.dashboard.starting.buttons import (
     StartButtons,
     act_as_operator,
-    may_start_agents,
     offer_buttons,
 )
 from bot.dashboard.threads import run_in_thread
@@ -99,7 +99,7 @@ class TurnAdvice(TypedDict):
 
     fact: str
     commands: list[str]
-    """The labelled commands for what no page can do."""
+    """The labelled commands for what the viewer has no control for."""
     controls: list[Control]
 
 
@@ -165,7 +165,10 @@ async def _show_issue(viewer: Viewer, request: Request) -> IssuePage:
     is_withdrawn = is_requested and await _needs_approval(viewer, item, parts)
     turn, advice = await run_in_thread(_describe_turn, viewer, item)
     if advice:
-        advice["controls"] = await select_usable_controls(advice["controls"], viewer, parts)
+        usable = await select_usable_controls(advice["controls"], viewer, parts)
+        advice["controls"] = [control for control in usable if control.operation not in _OPERATIONS_IN_HEADER]
+        if not await shows_commands(usable, viewer.describe_item(item), viewer):
+            advice["commands"] = []
     shown_text = _describe_text(viewer, item, with_note=False)
     (found,) = await parts.get_shared(SimilarItemFinder).find((item,), viewer)
     return {
@@ -219,13 +222,11 @@ def _describe_turn(viewer: Viewer, item: IssueId) -> tuple[TurnDescription | Non
     description = describe_turn(item, finder, audience, audience.state.policy.language)
     if description is None or (turn := finder.find_turn(item)) is None:
         return None, None
-    controls = [*iter_turn_controls(turn, viewer)]
-    has_control = bool(controls) or turn.cause in _CAUSES_WITH_OWN_CONTROL
     words = description["words"]
     advice = TurnAdvice(
         fact=get_fact(words),
-        commands=[] if has_control else list_command_lines(words),
-        controls=[control for control in controls if control.operation not in _OPERATIONS_IN_HEADER],
+        commands=[] if turn.cause in _CAUSES_WITH_OWN_CONTROL else list_command_lines(words),
+        controls=[*iter_turn_controls(turn, viewer)],
     )
     return description | {"words": fit_on_one_line(words)}, advice
 
@@ -301,13 +302,13 @@ def _list_own_change_requests(viewer: Viewer, pull: IssueId) -> list[str]:
 
     Other people's requests are left out, since they may have been written in hidden threads.
     """
-    plan_feedback = []
+    texts = []
     for request in list_open_repair_requests(pull, viewer.audience.state):
         feedback = request.wish
         is_own = feedback and viewer.user and feedback.by.login == viewer.user.login
         if feedback and is_own and (text := viewer.audience.words(feedback.words.text)):
-            plan_feedback.append(text[feedback.words.start : feedback.words.end])
-    return plan_feedback
+            texts.append(text[feedback.words.start : feedback.words.end])
+    return texts
 
 
 _ISSUE_ROUTE = "/issues/{owner}/{repo}/{number:int}"

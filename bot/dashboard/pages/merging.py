@@ -15,7 +15,6 @@ from bot.dashboard.review.feedback.showing import UnsentCount, count_unsent_feed
 from bot.dashboard.review.proofs import list_readable_pin_repos, select_readable_repos
 from bot.dashboard.review.warning_controls import WarningControl, list_warning_controls
 from bot.dashboard.runs.rows import UsageRow
-from bot.dashboard.submitting import find_item_by_path
 from bot.dashboard.translation import message
 from bot.features.agents.reverts.reverted_work import has_work_to_revert
 from bot.features.oversight.awareness.stage.description import StageDescription
@@ -133,7 +132,7 @@ async def _show_merge(viewer: Viewer, request: Request) -> MergePage:
     can_close = summary is not None and summary.can_close
     has_running_step = any(step.state is MergeStepState.RUNNING for row in described.request for step in row.steps)
     kinds = {kind.value: kind for kind in FindingKind}
-    warnings = [(find_item_by_path(viewer, row.item.replace("#", "/")), kinds[row.kind]) for row in described.warnings]
+    warnings = [(row.item.replace("#", "/"), kinds[row.kind]) for row in described.warnings]
     card = await build_stage_card(viewer, request.parts, item)
     return {
         "stage": card.stage,

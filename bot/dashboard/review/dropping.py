@@ -5,7 +5,8 @@ from copy import replace
 from dataclasses import dataclass
 from hashlib import sha256
 
-from bot.basics.vocabulary import IssueId, Permission, RepoId
+from bot.basics.vocabulary import IssueId, RepoId
+from bot.dashboard.controls import Operation
 from bot.dashboard.page import Forbidden, FormNotice, Page, Request, Viewer
 from bot.dashboard.submitting import PageOutdated, find_item_by_path, format_item_path, submit_for_decision
 from bot.dashboard.translation import message
@@ -32,7 +33,7 @@ class DropQuestion:
 async def _fetch_effects(issue: IssueId, viewer: Viewer, request: Request) -> DropEffects:
     async def list_writable(repos: Sequence[RepoId]) -> list[RepoId]:
         visible = (repo for repo in repos if repo in viewer.sees)
-        return [repo for repo in visible if (await viewer.role(repo)).is_at_least(Permission.WRITE)]
+        return [repo for repo in visible if (await viewer.role(repo)).is_at_least(Operation.DROP.permission)]
 
     # This is the whole state, since work that the viewer cannot see must be tested again too.
     state = request.parts.state
@@ -62,7 +63,7 @@ async def _show_drop(viewer: Viewer, request: Request) -> DropQuestion:
     review = find_item_by_path(viewer, path) if path else issue
     sentences = [_NO_ACCESS]
     version = None
-    if await viewer.has_permission(Permission.WRITE, issue.repo):
+    if await viewer.has_permission(Operation.DROP.permission, issue.repo):
         effects = await _fetch_effects(issue, viewer, request)
         sentences = _describe_effects(effects, viewer)
         version = None if effects.is_refused else _compute_version(sentences)
@@ -79,7 +80,7 @@ async def handle_drop(viewer: Viewer, request: Request) -> FormNotice:
     assert viewer.user is not None
     issue = find_item_by_path(viewer, request.form.get("item", ""))
     review = find_item_by_path(viewer, request.form.get("review", ""))
-    if not (await viewer.role(issue.repo)).is_at_least(Permission.WRITE):
+    if not (await viewer.role(issue.repo)).is_at_least(Operation.DROP.permission):
         raise Forbidden(_NO_ACCESS)
     effects = await _fetch_effects(issue, viewer, request)
     version = _compute_version(_describe_effects(effects, viewer))

@@ -116,7 +116,7 @@ async def _show_review(viewer: Viewer, request: Request) -> ReviewPage:
     overview = await build_overview(plan, review, rows, judged, viewer, keeps_backticks=keeps_backticks)
     # The other warnings have their controls in their own sections, or below their diffs.
     warnings = [
-        (find_named_item(warning.item, viewer), warning.kind)
+        (f"{warning.item.repository}/{warning.item.number}", warning.kind)
         for warning in review.warnings
         if not (warning.is_in_verdict or review.has_own_section(warning))
     ]

@@ -3,7 +3,8 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from bot.basics.vocabulary import IssueId, Permission, RepoId
+from bot.basics.vocabulary import IssueId, RepoId
+from bot.dashboard.controls import Operation
 from bot.dashboard.page import Forbidden, FormNotice, Page, Request, Viewer
 from bot.dashboard.submitting import PageOutdated, find_item_by_path, format_item_path, submit_for_decision
 from bot.dashboard.translation import message
@@ -38,7 +39,7 @@ class RevertQuestion:
 
 async def _fetch_list(item: IssueId, viewer: Viewer, request: Request) -> RevertList:
     async def list_writable(repos: Sequence[RepoId]) -> list[RepoId]:
-        return [repo for repo in repos if (await viewer.role(repo)).is_at_least(Permission.WRITE)]
+        return [repo for repo in repos if (await viewer.role(repo)).is_at_least(Operation.REVERT.permission)]
 
     parts = request.parts
     listed = await fetch_revert_list(item, parts.state, parts.calls.ports.github.send, viewer.sees.__contains__)
@@ -61,7 +62,7 @@ async def _show_revert(viewer: Viewer, request: Request) -> RevertQuestion:
     item = viewer.find_item(**request.path)
     named = viewer.describe_item(item)
     back = _find_own_page(item, viewer)
-    if not await viewer.has_permission(Permission.WRITE, item.repo):
+    if not await viewer.has_permission(Operation.REVERT.permission, item.repo):
         return RevertQuestion(
             item=named,
             steps=[],
@@ -91,7 +92,7 @@ async def handle_revert(viewer: Viewer, request: Request) -> FormNotice:
     """Begin the revert of the form's item, unless that now takes other work than its page showed."""
     assert viewer.user is not None
     item = find_item_by_path(viewer, request.form.get("item", ""))
-    if not (await viewer.role(item.repo)).is_at_least(Permission.WRITE):
+    if not (await viewer.role(item.repo)).is_at_least(Operation.REVERT.permission):
         raise Forbidden(_NO_ACCESS)
     listed = await _fetch_list(item, viewer, request)
     if listed.forbidden:

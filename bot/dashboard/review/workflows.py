@@ -3,7 +3,8 @@
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from bot.basics.vocabulary import IssueId, Permission
+from bot.basics.vocabulary import IssueId
+from bot.dashboard.controls import Operation
 from bot.dashboard.page import Forbidden, FormNotice, Request, Viewer
 from bot.dashboard.review.proofs import may_read_code
 from bot.dashboard.submitting import PageOutdated, find_item_by_path, format_item_path, submit_for_decision
@@ -38,7 +39,7 @@ async def describe_waiting_workflows(plan: IssueId, viewer: Viewer) -> WaitingWo
 
 
 async def _may_write(issues: Iterable[IssueId], viewer: Viewer) -> bool:
-    return all([await viewer.has_permission(Permission.WRITE, issue.repo) for issue in issues])
+    return all([await viewer.has_permission(Operation.APPROVE_WORKFLOWS.permission, issue.repo) for issue in issues])
 
 
 async def handle_workflow_approval(viewer: Viewer, request: Request) -> FormNotice:
@@ -47,7 +48,7 @@ async def handle_workflow_approval(viewer: Viewer, request: Request) -> FormNoti
     plan = find_item_by_path(viewer, request.form.get("item", ""))
     shown = find_shown_diffs(plan, request.form.get("versions", "").split(), viewer.audience.work)
     for repo in sorted({diff.issue.repo for diff in shown} or {plan.repo}):
-        if not (await viewer.role(repo)).is_at_least(Permission.WRITE):
+        if not (await viewer.role(repo)).is_at_least(Operation.APPROVE_WORKFLOWS.permission):
             raise Forbidden(message("To approve these diffs, you need write access to each of their repositories."))
     if not shown:
         raise PageOutdated

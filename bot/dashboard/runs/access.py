@@ -72,3 +72,11 @@ def is_profile_owner(viewer: Viewer, agent: Agent, parts: BotParts) -> bool:
     """Return whether the viewer is an operator, or the person for whom the agent acts."""
     owner = find_consenting_user(agent, parts.state)
     return bool(viewer.user and (viewer.operates or (owner and owner.id == viewer.user.id)))
+
+
+async def may_start_agents(viewer: Viewer, repo: RepoId) -> bool:
+    """Tell whether the viewer may press Run in ``repo``, which needs an operator with triage access.
+
+    Run starts programs on the operator's machine, so no role on GitHub is enough by itself.
+    """
+    return viewer.operates and await viewer.has_permission(Permission.TRIAGE, repo)

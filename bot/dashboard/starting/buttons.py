@@ -4,8 +4,9 @@ from typing import TypedDict
 
 from bot.api.caller import Caller, build_caller
 from bot.basics.errors import Outage, UserMistake
-from bot.basics.vocabulary import IssueId, Permission, RepoId
+from bot.basics.vocabulary import IssueId, Permission
 from bot.dashboard.page import BotParts, Forbidden, Viewer
+from bot.dashboard.runs.access import may_start_agents
 from bot.dashboard.signals import build_draft_rows
 from bot.dashboard.submitting import DECISION_TIMEOUT_SECONDS
 from bot.dashboard.translation import message
@@ -41,14 +42,6 @@ class StartButtons(TypedDict):
     proposal: str | None
     """The URL of a draft that waits."""
     may_approve: bool
-
-
-async def may_start_agents(viewer: Viewer, repo: RepoId) -> bool:
-    """Tell whether the viewer may press Run in ``repo``, which needs an operator with triage access.
-
-    Run starts programs on the operator's machine, so no role on GitHub is enough by itself.
-    """
-    return viewer.operates and await viewer.has_permission(Permission.TRIAGE, repo)
 
 
 async def get_together_choice(viewer: Viewer, item: IssueId) -> bool | None:

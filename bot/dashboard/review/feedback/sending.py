@@ -117,7 +117,7 @@ class FeedbackSender:
         return describe_sending(self._answers, self._viewer, has_refusals=bool(self._refusals))
 
     async def _add_feedback(self, feedback: Feedback) -> None:
-        """Add ``feedback`` to the batch of its pull request, or send it as feedback. Raises UserMistake and Outage."""
+        """Add ``feedback`` to the batch of its pull request, or tell the planner. Raises UserMistake and Outage."""
         if len(feedback.text) > MAX_ANSWER_LENGTH:
             raise UserMistake(_TOO_LONG)
         if not feedback.pull and takes_plan_feedback(self._unsent.plan, self._parts.state):

@@ -80,11 +80,11 @@ def map_sent_feedback(pull: IssueId, viewer: Viewer, state: State) -> dict[str, 
     rows = {}
     words = viewer.audience.words
     for request in list_open_repair_requests(pull, state):
-        plan_feedback = request.wish
-        if plan_feedback is None or not request.key.startswith(FEEDBACK_KEY_PREFIX):
+        sent = request.wish
+        if sent is None or not request.key.startswith(FEEDBACK_KEY_PREFIX):
             continue
         line = None
-        if place := plan_feedback.place:
+        if place := sent.place:
             line = Line(
                 commit=place.commit,
                 path=read_span(place.path, words),
@@ -93,8 +93,8 @@ def map_sent_feedback(pull: IssueId, viewer: Viewer, state: State) -> dict[str, 
                 code=read_span(place.code, words),
             )
         issue = format_item_path(viewer, request.issue) if request.issue else ""
-        feedback = Feedback(format_item_path(viewer, pull), issue, line, read_span(plan_feedback.words, words))
-        rows[request.key] = FeedbackRow(kind="sent", remark=feedback, by=plan_feedback.by.login)
+        feedback = Feedback(format_item_path(viewer, pull), issue, line, read_span(sent.words, words))
+        rows[request.key] = FeedbackRow(kind="sent", remark=feedback, by=sent.by.login)
     return rows
 
 

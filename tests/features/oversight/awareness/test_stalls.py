@@ -132,10 +132,10 @@ def test_outsiders_text_has_the_same_cause_in_the_dry_run_the_brief_the_status_a
     (row,) = list_turn_rows(LedgerView(harness.history, harness.state), report, harness.get_item_id(issue))
     page = Visitor(harness, "anna").json(f"/issues/gerivdb/{issue.replace('#', '/')}")
     assert list_causes(harness) == [row["cause"]] == [page["turn"]["cause"]] == ["unvouched"]
-    for login, has_control in (("anna", True), ("rita", False)):
+    for login, has_control, has_command in (("anna", True, False), ("tom", False, True), ("rita", False, False)):
         html = Visitor(harness, login).html(f"/issues/gerivdb/{issue.replace('#', '/')}")
         assert ('/approve"' in html) is has_control
-        assert "/ecos approve-text" not in html
+        assert ("/ecos approve-text" in html) is has_command
 
 
 def test_missing_label_of_a_blocked_issue_is_named_while_its_blocker_still_runs():

@@ -53,11 +53,16 @@ class ProfileBudget(Record):
         """The pause that applies to the profile now, or None. A capacity of 0 in the roster counts as a
         person's pause.
         """
-        roster_entry = build_roster(self.state).get(self.profile)
-        pause = self.account.pause
-        if roster_entry is not None and roster_entry.capacity == 0:
+        if self.lacks_capacity:
             return ProfilePause()
+        pause = self.account.pause
         return pause if pause and pause.is_in_force(self.now) else None
+
+    @property
+    def lacks_capacity(self) -> bool:
+        """Whether the profile's capacity is 0, which pauses it even after it is resumed."""
+        roster_entry = build_roster(self.state).get(self.profile)
+        return roster_entry is not None and roster_entry.capacity == 0
 
     @property
     def is_paused(self) -> bool:
