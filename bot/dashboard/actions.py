@@ -50,6 +50,7 @@ from bot.features.agents.runs.service.requesting import TextNotApproved, request
 from bot.features.agents.split.open_lines import list_lines_without_work
 from bot.features.agents.tools.answering import MAX_ANSWER_LENGTH
 from bot.features.oversight.awareness.signal import AwarenessRuleId
+from bot.features.pulls.checks.commands import WAIVE_PERMISSION
 from bot.record.inbound import DashboardCommandSubmitted, FeatureInbound
 from bot.record.payload import UnparkChoice
 from bot.record.text import Span, Text
@@ -133,6 +134,12 @@ async def _handle_recurring_change_end(viewer: Viewer, request: Request) -> None
     assert viewer.user is not None
     plan = await authorize_form_item(viewer, request, Operation.END_RECURRING_CHANGE.permission)
     await _submit_or_raise(viewer, request, DashboardCommandSubmitted(plan, viewer.user, ("orders", "--end")))
+
+
+async def _handle_waiver(viewer: Viewer, request: Request) -> None:
+    assert viewer.user is not None
+    pull = await authorize_form_item(viewer, request, WAIVE_PERMISSION)
+    await _submit_or_raise(viewer, request, DashboardCommandSubmitted(pull, viewer.user, ("waive",)))
 
 
 async def _handle_track(viewer: Viewer, request: Request) -> str:
@@ -263,6 +270,7 @@ async def _try_request_run(item: IssueId, run_request: RunRequest, parts: BotPar
 FORM_HANDLERS: dict[str, Callable[[Viewer, Request], Awaitable[str | FormNotice | FormPage | None]]] = {
     "/actions/adopt": handle_adoption,
     "/actions/track": _handle_track,
+    "/actions/waive": _handle_waiver,
     "/actions/close-plan": handle_plan_closing,
     "/actions/retry-parked": partial(handle_parked_choice, choice=UnparkChoice.RETRY),
     "/actions/drop-parked": partial(handle_parked_choice, choice=UnparkChoice.DROP),
@@ -321,6 +329,7 @@ CONFIRMATIONS = {
     "/actions/pause": message("Paused. The agent takes no new work."),
     "/actions/resume": message("The agent tries again now."),
     "/actions/set-limit": message("The new limit is saved."),
+    "/actions/waive": message("The pull request no longer waits for its dependencies."),
     "/actions/track": message("The issue is now a plan."),
     "/actions/silence": message("Hidden for two weeks."),
     "/actions/unsilence": message("It is no longer hidden."),

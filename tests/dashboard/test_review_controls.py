@@ -6,6 +6,7 @@ from copy import replace
 import pytest
 
 from bot.basics.vocabulary import Language, Permission
+from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.findings.kinds import FindingKind
 from bot.lab.sandbox import acts
 from bot.record.proof import ReviewObjection
@@ -13,7 +14,7 @@ from tests.dashboard.mornings_harness import FEATURE, MANUAL, PageText, play_mor
 from tests.dashboard.night_harness import WEAKENED
 from tests.dashboard.visitor import Visitor, parse_form_fields
 from tests.features.agents.runs.joint_harness import API, WEB, JointHarness
-from tests.features.pulls.merging.desk import build_store
+from tests.features.pulls.merging.desk import MergeHarness, build_store
 from tests.findings.cases import start_night
 from tests.findings.surfaces import read_html, read_markdown, tell
 from tests.replica.harness import parse_issue_name
@@ -120,3 +121,43 @@ def test_pending_repair_has_buttons_in_place_of_its_commands():
     assert anna.post("/actions/stop", **parse_form_fields(page, "/actions/stop")).status_code == 303
     harness.settle()
     assert anna.json(path)["overview"]["merge"]["obstacles"] == []
+
+
+def read_obstacles(desk, login, item):
+    page = Visitor(desk, login).html(f"/review/gerivdb/{item.replace('#', '/')}")
+    return page.partition('id="obstacles"')[2].partition("</dd>")[0]
+
+
+@pytest.mark.slow
+def test_dropped_work_has_a_control_in_place_of_its_command():
+    desk = MergeHarness()
+    desk.do(acts.CloseIssue, desk.issues[2], completed=False)
+    desk.settle()
+    control = f"/drop/gerivdb/{desk.issues[2].replace('#', '/')}"
+
+    obstacles = read_obstacles(desk, "anna", desk.plan)
+
+    assert (control in obstacles, "ecos drop" in obstacles) == (True, False)
+    assert control not in read_obstacles(desk, "rita", desk.plan)
+
+
+@pytest.mark.slow
+@pytest.mark.guard
+def test_cycle_is_broken_by_a_button_that_needs_write_access():
+    desk = MergeHarness()
+    repo = parse_issue_name("WAZAA#1").repo
+    first = f"WAZAA#{desk.act(acts.OpenPull('anna', repo, 'First', '')).number}"
+    second = desk.act(acts.OpenPull("anna", repo, "Second", f"Depends on gerivdb/{first}"))
+    desk.settle()
+    desk.edit_body("anna", first, f"Depends on #{second.number}")
+    desk.settle()
+    obstacles = read_obstacles(desk, "anna", first)
+    form = parse_form_fields(obstacles, "/actions/waive")
+    assert "ecos waive" not in obstacles
+    assert "/actions/waive" not in read_obstacles(desk, "tom", first)
+
+    assert Visitor(desk, "tom").post("/actions/waive", **form).status_code == 403
+    assert Visitor(desk, "anna").post("/actions/waive", **form).status_code == 303
+
+    desk.settle()
+    assert [row.item for row in desk.ask(ListMerge(first)).pulls] == [f"gerivdb/{first}"]

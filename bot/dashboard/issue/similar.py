@@ -22,9 +22,8 @@ from bot.orchestrator.say.audience import get_other_end
 from bot.record.link import Link
 from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS
 from bot.state.visibility import may_link_items
-from bot.work.graph import find_reachable
 from bot.work.linking import choose_work_link
-from bot.work.suggestions import list_suggestions
+from bot.work.suggestions import find_wholes, list_suggestions
 
 MAX_CACHED_VIEWS = 4
 """For how many sets of visible repositories the terms of items are kept."""
@@ -80,6 +79,7 @@ async def describe_similar_items(item: IssueId, found: Found, viewer: Viewer) ->
 
     Left out is what belongs to ``item`` through other items, such as the pull request of one of a plan's issues.
     """
+    work = viewer.audience.work
     plans = {*list_suggesting_plans(item, viewer), found.match and found.match.plan}
     rows = {
         other: await _describe_similar_item(item, other, score, viewer)
@@ -89,18 +89,8 @@ async def describe_similar_items(item: IssueId, found: Found, viewer: Viewer) ->
     return [
         row
         for other, row in rows.items()
-        if row["linked"] or not (_is_work_of(other, item, viewer) or _is_work_of(item, other, viewer))
+        if row["linked"] or not (item in find_wholes(other, work) or other in find_wholes(item, work))
     ]
-
-
-def _is_work_of(item: IssueId, whole: IssueId, viewer: Viewer) -> bool:
-    graph = viewer.audience.work
-
-    def list_served_items(part: IssueId) -> list[IssueId]:
-        neighbours = graph.get_neighbours(part)
-        return [*graph.find_containing_items(part), *neighbours.implements, *neighbours.closes]
-
-    return whole in find_reachable(item, list_served_items)
 
 
 async def _describe_similar_item(item: IssueId, other: IssueId, score: float, viewer: Viewer) -> SimilarRow:

@@ -17,7 +17,13 @@ from bot.features.oversight.review.issue_review import name_item
 from bot.features.pulls.merging.predicting.listing import MergeListing
 from bot.features.pulls.merging.request.prediction_data import HaltedPull, LeftOut, MergePrediction
 from bot.features.pulls.merging.request.selection import find_open_pulls
-from bot.features.pulls.merging.texts import explain_omission, lay_out_halt
+from bot.features.pulls.merging.texts import (
+    explain_omission,
+    find_issue_to_drop,
+    lay_out_halt,
+    lay_out_omission,
+    list_cycle_of_omission,
+)
 from bot.features.pulls.merging.tools.service import JudgedListing, fetch_judged_listing
 from bot.findings.kinds import FindingKind
 from bot.findings.wording import WordedFinding
@@ -54,6 +60,10 @@ class MergeNotice:
     """The item at which the viewer can cancel the repair that the merge waits for."""
     can_merge_alone: bool = False
     """Whether only a pull request that depends on it holds it back, and the viewer may merge it without that one."""
+    dropped: NamedItem | None = None
+    """The dropped issue whose work the viewer can take out of it."""
+    can_waive: bool = False
+    """Whether it is in a cycle, and the viewer may let it merge before its dependencies."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -136,7 +146,10 @@ def describe_outlook(
         can_be_requested=bool(listed),
         obstacles=[
             *stops,
-            *(_describe_omission(row, audience, keeps_backticks=keeps_backticks) for row in prediction.left_out),
+            *(
+                _add_remedy(_describe_omission(row, audience, keeps_backticks=keeps_backticks), row, rows, audience)
+                for row in prediction.left_out
+            ),
         ],
         warnings=notices + no_diffs,
         missing_diffs=no_diffs,
@@ -170,6 +183,22 @@ def _describe_stop(
     elif not (row.may_ask and _is_conflict_or_failed_check(halted)):
         return notice
     lines = lay_out_halt(halted, pull, audience, audience.state.policy.language)
+    return replace(notice, fact=strip_markdown(get_fact(lines), keeps_backticks=True))
+
+
+def _add_remedy(
+    notice: MergeNotice, omission: LeftOut, rows: Mapping[IssueId, PullRow], audience: Audience
+) -> MergeNotice:
+    """Give ``notice`` a control in place of its command, if the viewer has write access at the pull request."""
+    if omission.pull not in rows or not rows[omission.pull].may_merge or omission.unreadable:
+        return notice
+    if issue := find_issue_to_drop(omission, audience):
+        notice = replace(notice, dropped=name_item(issue, audience))
+    elif list_cycle_of_omission(omission, audience):
+        notice = replace(notice, can_waive=True)
+    else:
+        return notice
+    lines = lay_out_omission(omission, audience, audience.state.policy.language, command="")
     return replace(notice, fact=strip_markdown(get_fact(lines), keeps_backticks=True))
 
 

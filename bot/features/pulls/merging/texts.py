@@ -4,7 +4,7 @@ A ``lay_out_…`` function returns the facts in one line, and then each piece of
 at the end return the same as one paragraph.
 """
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 
 from bot.basics.record import Record, replace
 from bot.basics.vocabulary import IssueId, Language, PinStage
@@ -342,11 +342,24 @@ def lay_out_omission(row: LeftOut, audience: Audience, language: Language, comma
         return wait or TEXTS[language].omission(why="dropping", names="", command="")
     if row.why is OmissionReason.DROPPED_WORK:
         return lay_out_note(build_drop_note(row.dropped), row.pull, audience, language)
-    cycle = list_pulls_in_cycle(row.pull, compute_merge_sequence([row.pull], audience), audience)
-    if cycle and row.why is OmissionReason.WAITS:
+    if cycle := list_cycle_of_omission(row, audience):
         return explain_cycle(cycle, audience, language)
     names = Markdown(", ").join(map(audience.render_item_link, filter(audience.can_see_item, row.waits_for)))
     return TEXTS[language].omission(why=row.why.value, names=names, command=command)
+
+
+def list_cycle_of_omission(row: LeftOut, audience: Audience) -> Sequence[IssueId]:
+    """List the other pull requests of the cycle, if one is why ``row`` is left out."""
+    if row.why is not OmissionReason.WAITS:
+        return ()
+    return list_pulls_in_cycle(row.pull, compute_merge_sequence([row.pull], audience), audience)
+
+
+def find_issue_to_drop(row: LeftOut, audience: Audience) -> IssueId | None:
+    """Return the issue for which the explanation of ``row`` advises ``ecos drop``, if it does."""
+    issue = next(filter(audience.can_see_item, row.dropped), None)
+    is_advised = issue and not _is_revert_due(row, audience) and can_drop_take_out(issue, row.pull, audience.state)
+    return issue if is_advised else None
 
 
 def _explain_inference(pull: IssueId, issue: IssueId, audience: Audience, language: Language) -> Markdown:
