@@ -2,11 +2,14 @@
 
 import re
 from html import unescape
+from unittest.mock import Mock
 
 import pytest
 
+from bot.basics.errors import Outage
 from bot.basics.vocabulary import Relation
 from bot.dashboard.issue.description import render_github_markdown
+from bot.dashboard.issue.labels import RETRY_AFTER_MS
 from bot.lab.sandbox import acts
 from tests.dashboard.visitor import Visitor, press
 from tests.features.agents.claims.harness import AgentHarness
@@ -53,6 +56,21 @@ def test_labels_are_named_and_github_is_asked_once(harness: AgentHarness, monkey
     assert "Good &lt;first&gt; issue" in Visitor(harness).html(PAGE)
     monkeypatch.delattr("bot.github.reader.read_label_names")
     assert Visitor(harness).json(PAGE)["labels"] == ["Good <first> issue"]
+
+
+@pytest.mark.slow
+def test_page_says_that_labels_are_missing_while_github_is_down(
+    harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    harness.act_and_settle(acts.AddLabel, "anna", ISSUE, "bug")
+    with monkeypatch.context() as outage:
+        outage.setattr("bot.github.reader.read_label_names", Mock(side_effect=Outage("down")))
+        assert "names of all labels" in Visitor(harness).html(PAGE)
+
+    harness.wait(RETRY_AFTER_MS)
+
+    page = Visitor(harness).json(PAGE)
+    assert (page["labels"], page["unnamed_labels"]) == (["bug"], 0)
 
 
 @pytest.mark.slow

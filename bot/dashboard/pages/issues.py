@@ -109,6 +109,7 @@ class IssuePage(ShownText):
     plans: list[NamedItem]
     """The plans whose work the issue is, the nearest first."""
     labels: list[str]
+    unnamed_labels: int
     description_html: str
     has_edited_section: bool
     links: IssueLinks
@@ -170,11 +171,13 @@ async def _show_issue(viewer: Viewer, request: Request) -> IssuePage:
         if not await shows_commands(usable, viewer.describe_item(item), viewer):
             advice["commands"] = []
     shown_text = _describe_text(viewer, item, with_note=False)
+    labels = await parts.get_shared(LabelNames).find_labels(item)
     (found,) = await parts.get_shared(SimilarItemFinder).find((item,), viewer)
     return {
         **shown_text,
         "plans": [viewer.describe_item(whole) for whole in find_wholes(item, work) if whole in work.masters],
-        "labels": await parts.get_shared(LabelNames).list_names(item),
+        "labels": labels.names,
+        "unnamed_labels": labels.unnamed_count,
         "description_html": await run_in_thread(render_description, item, shown_text["text"], viewer),
         "has_edited_section": has_section_edited_on_github(item, viewer),
         "links": await describe_links(item, viewer),
