@@ -34,14 +34,18 @@ async function checkHistory({ live, plain, press, master }) {
   await plain.getByRole("region", { name: "Board" }).waitFor();
 }
 
-async function checkSignalStays({ live, onIssue, master }) {
+async function checkSignalStays({ live, plain, master }) {
   await live.goto(master);
   await live.locator("#signals > summary").press("Enter");
-  const signals = live.locator(".signals > li:has(p > code)");
+  const findSignals = (page) => page.locator(".signals > li", { hasText: "Hide for two weeks" });
+  const signals = findSignals(live);
   assert((await signals.count()) > 1, "the plan has several signals");
   const text = await signals.nth(1).locator("summary").textContent();
   await signals.nth(1).locator("summary").press("Enter");
-  await onIssue({ do: "comment", body: await signals.first().locator("p > code").textContent() });
+  await plain.goto(master);
+  await plain.locator("#signals > summary").press("Enter");
+  await findSignals(plain).first().locator("summary").press("Enter");
+  await plain.getByRole("button", { name: "Hide for two weeks" }).press("Enter");
   await live.locator("#silences").waitFor();
   assert.deepEqual(await signals.locator("[open] > summary:focus").allTextContents(), [text]);
 }
