@@ -1,4 +1,4 @@
-"""Sorts a plan's work by where it stands in the plan's count. The roll-up, the page and the forecast ask here.
+"""Sorts a plan's work by where it stands in the plan's count. Every view of a plan asks here.
 
 Each open item and task has one place, so the numbers of a place add up to the figure that the count gives for it.
 """
@@ -6,7 +6,7 @@ Each open item and task has one place, so the numbers of a place add up to the f
 from collections import Counter
 from collections.abc import Mapping
 from enum import StrEnum
-from typing import NamedTuple
+from typing import NamedTuple, TypedDict
 
 from bot.basics.vocabulary import IssueId
 from bot.record.fact import PlanEntry
@@ -51,6 +51,26 @@ class Place(StrEnum):
     """It is no work of the plan, but blocks some."""
 
 
+class OpenParts(TypedDict):
+    """The open work in a plan's total, by status. With the work that is done, it adds up to the total."""
+
+    blocked: int
+    in_progress: int
+    in_review: int
+    ready: int
+    on_hold: int
+    unfiled: int
+
+
+class WorkApart(TypedDict):
+    """The work that a plan's total does not count."""
+
+    tasks: int
+    subtasks: int
+    blockers: int
+    dropped: int
+
+
 def get_part_status(part: PlanPart, work: WorkModel) -> WorkStatus | None:
     """Return the status of ``part``. An open task has none, since nobody can work on it before it has an issue."""
     if isinstance(part, PlanTask):
@@ -92,3 +112,25 @@ def count_statuses_by_place(
     for part, place in places.items():
         counts[place][get_part_status(part, work)] += 1
     return counts
+
+
+def count_open_parts(places: Mapping[PlanPart, Place], work: WorkModel) -> OpenParts:
+    counted = count_statuses_by_place(places, work)[Place.COUNTED]
+    return {
+        "blocked": counted[WorkStatus.BLOCKED],
+        "in_progress": counted[WorkStatus.IN_PROGRESS],
+        "in_review": counted[WorkStatus.IN_REVIEW],
+        "ready": counted[WorkStatus.READY],
+        "on_hold": counted[WorkStatus.ON_HOLD],
+        "unfiled": counted[None],
+    }
+
+
+def count_work_apart(places: Mapping[PlanPart, Place], count: PlanCount) -> WorkApart:
+    sizes = Counter(places.values())
+    return {
+        "tasks": sizes[Place.BESIDE],
+        "subtasks": sizes[Place.NESTED],
+        "blockers": sizes[Place.OUTSIDE],
+        "dropped": count.dropped,
+    }

@@ -114,6 +114,28 @@ def test_all_views_give_the_same_count_and_fill_their_bars_only_if_nothing_is_op
     assert counts == dict.fromkeys(counts, count)
 
 
+@pytest.mark.parametrize("is_terminal", [True, False])
+def test_figures_beside_a_count_on_the_terminal_are_its_parts(
+    is_terminal: bool, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.setattr(screen, "is_stdout_terminal", lambda: is_terminal)
+    monkeypatch.setenv("COLUMNS", "120")
+    harness = PlanHarness("- [ ] #32\n- [ ] #33\n- [ ] Write the manual")
+    harness.create_issue("anna", "WAZAA", "Buy a till", "Blocks #32")
+    harness.create_issue("anna", "WAZAA", "Print the cards", "Part of #33")
+    harness.settle()
+    report = PlanReport(Audience(harness.state, harness.history.get_text, ""), harness.state.repositories)
+    plan = report.build_roll_up(harness.get_item_id(PLAN))
+
+    screen.show_roll_up(plan)
+    screen.show_plans([plan], unfold=True, are_detected=False)
+
+    shown = capsys.readouterr().out
+    figures = re.findall(r"0(?: of 3 done|/3)(.*?)(?:http|/gerivdb|$)", shown, re.MULTILINE)
+    assert [sum(map(int, re.findall(r" (\d+)\b(?! suggestion)", line))) for line in figures] == [3, 3]
+    assert re.search("1 open subtask.*1 blocker outside", shown)
+
+
 def test_progress_event_counts_titles_only_for_readers_who_see_no_other_work() -> None:
     harness = PlanHarness("")
     harness.act(acts.ChangeVisibility("anna", parse_issue_name("FLUENCE#20").repo, Visibility.PRIVATE))

@@ -43,6 +43,7 @@ from bot.state.repo_settings import find_master_issues
 from bot.state.views import get_issue_ref, list_parked_causes
 from bot.text.advice import fit_on_one_line
 from bot.work.activity import PlanActivity, assess_plan_activity, sort_plans_by_activity
+from bot.work.breakdown import count_open_parts, count_work_apart
 from bot.work.plan import is_finished_plan
 from bot.work.ranking import RankedItem, find_open_items, group_by_status
 from bot.work.reasons import STATUS_BY_REASON, ExplainedStatus, WorkStatus
@@ -172,7 +173,7 @@ class PlanReport:
         sources = needs | dict.fromkeys(list_advice(all_signals), self._audience)
         relevant = [entry for entry in sources if not entry.item or entry.item.repo in self._repos]
         return [
-            self._describe_reminder(entry, fit_on_one_line(describe_entry(entry, sources[entry], more)))
+            self._describe_reminder(entry, fit_on_one_line(str(describe_entry(entry, sources[entry], more))))
             for entry, more in select_brief_entries(relevant)
         ]
 
@@ -239,6 +240,8 @@ class PlanReport:
         return {
             **self._describe_item(item),
             **summary.count_by_status(),
+            "open_parts": count_open_parts(summary.places, self._audience.work),
+            "not_in_total": count_work_apart(summary.places, summary.count),
             "suggestions": summary.waiting_suggestions,
             "can_be_closed": is_finished_plan(item, self._audience.work),
             "activity": activity.liveness.value,

@@ -6,6 +6,7 @@ from typing import Literal, TypedDict, final
 from bot.basics.vocabulary import ItemKind, ItemState, Relation
 from bot.features.plans.rollup.data import PlanCounts
 from bot.features.upkeep.plan_finder.report import FileListGap, PlanFileLink
+from bot.work.breakdown import OpenParts, WorkApart
 
 
 class ScannedItem(TypedDict):
@@ -45,6 +46,8 @@ class WorkTask(TypedDict):
 
 
 class ScannedPlan(ScannedItem, PlanCounts):
+    open_parts: OpenParts
+    not_in_total: WorkApart
     suggestions: int
     """The number of suggestions that wait for a person. They count for nothing."""
     can_be_closed: bool

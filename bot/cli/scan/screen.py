@@ -4,8 +4,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from functools import partial
-from itertools import chain
-from typing import Literal
+from textwrap import indent
 
 from rich.progress import BarColumn, Progress, SpinnerColumn, TaskID, TextColumn, TimeElapsedColumn
 from rich.text import Text
@@ -15,10 +14,12 @@ from bot.cli.output.formatting import collapse_whitespace, format_count, print_s
 from bot.cli.output.markdown import is_stdout_terminal
 from bot.cli.output.styled import build_cell, create_console, print_table
 from bot.cli.scan.rows import PlanRollUp, ScannedItem, ScannedPlan, ScanSummary, WorkGroup, WorkTask
+from bot.features.plans.rollup.texts import TEXTS
 from bot.features.upkeep.plan_finder.facts import ListGapReason
 from bot.features.upkeep.plan_finder.report import PlanFileLink
 from bot.system.terminal import format_command_line, get_program_name, shell_quote
 from bot.work.activity import PlanLiveness
+from bot.work.breakdown import OpenParts
 from bot.work.count import count_filled_cells
 from bot.work.reasons import WorkStatus
 from bot.work.texts import render_also_open
@@ -31,8 +32,7 @@ MAX_PLAN_FILES_SHOWN = 12
 BAR_WIDTH = 10
 MAX_FOLDED_NAMES = 3
 """How many dormant plans, and how many empty ones, are named in the line that stands for them all."""
-_CountedGroup = Literal["waiting", "in_progress", "on_hold", "ready", "tasks", "goals", "dropped"]
-_GROUP_LABELS: dict[_CountedGroup, str] = {
+_GROUP_LABELS: dict[WorkGroup, str] = {
     "waiting": "blocked",
     "in_progress": "in progress",
     "on_hold": "on hold",
@@ -40,13 +40,10 @@ _GROUP_LABELS: dict[_CountedGroup, str] = {
     "tasks": "not filed yet",
     "goals": "not filed yet, without a checkbox",
     "dropped": "dropped",
-}
-_FURTHER_GROUP_LABELS: dict[WorkGroup, str] = {
     "done": "done",
     "uncounted_ticked": "ticked tasks without an issue",
     "uncounted_pulls": "pull requests for the plan, outside the total",
 }
-_OPEN_GROUP_LABELS = {key: words for key, words in _GROUP_LABELS.items() if key in ("waiting", "in_progress", "ready")}
 _TABLE_GROUP_SEQUENCE: tuple[WorkGroup, ...] = (
     "in_progress",
     "waiting",
@@ -65,6 +62,7 @@ _TASK_STATUS_BY_GROUP = {
     "done": "done",
     "uncounted_ticked": "ticked",
 }
+_ROLL_UP_TEXTS = TEXTS[Language.ENGLISH]
 _FINISHED_PLAN_NOTE = "All its work is done, so it can be closed."
 UNKNOWN_RIGHTS_NOTE = (
     "Permissions unknown: GitHub does not tell who is a maintainer here, so links from everybody's texts count in this "
@@ -83,7 +81,7 @@ PLAN_FILE_GAP_NOTES = {
         "GitHub does not show the files of {}: to find plans there, the token needs read access to contents."
     ),
     ListGapReason.TRUNCATED: (
-        "There are too many files to list all plans of {}. `ecos split OWNER/REPO:PATH` takes any file."
+        "There are too many files to list all plans of {}.\n  Split any file: `ecos split OWNER/REPO:PATH`"
     ),
 }
 NOT_SAVED_NOTE = "Not saved: `ecos serve` keeps {} up to date. `ecos status`, `ready` and `brief` answer from there."
@@ -118,24 +116,32 @@ def show_plans(plans: list[ScannedPlan], *, unfold: bool, are_detected: bool) ->
             _build_item_link(plan),
             plan["title"] or "",
             _render_table_progress(plan),
-            *(str(plan[key] or "") for key in _OPEN_GROUP_LABELS),
-            str(plan["suggestions"] or ""),
+            *(str(count or "") for count in _count_table_columns(plan["open_parts"])),
         )
         for plan in listed
     ]
     print_safe_text("")
-    print_table(("item", "title", "done", *_OPEN_GROUP_LABELS.values(), "suggested"), rows)
+    print_table(("item", "title", "done", "blocked", "in progress", "ready", "other"), rows)
     if not unfold and (folded := _summarize_idle_plans(plans)):
         show_note(folded, err=False)
 
 
+def _count_table_columns(parts: OpenParts) -> tuple[int, int, int, int]:
+    """Sum ``parts`` into the four columns that fit a narrow terminal: blocked, in progress, ready and other."""
+    in_progress = parts["in_progress"] + parts["in_review"]
+    return parts["blocked"], in_progress, parts["ready"], parts["on_hold"] + parts["unfiled"]
+
+
 def _render_table_progress(plan: ScannedPlan) -> Text:
-    """Return a plan's progress bar for the table of all plans, with a note if it is finished or dormant."""
+    """Return a plan's progress bar for the table of all plans, with a note on what else is notable."""
+    progress = _render_bar(plan)
     if plan["can_be_closed"]:
-        return _render_bar(plan) + " can be closed"
-    if plan["activity"] == PlanLiveness.DORMANT:
-        return _render_bar(plan) + " dormant"
-    return _render_bar(plan)
+        progress += " can be closed"
+    elif plan["activity"] == PlanLiveness.DORMANT:
+        progress += " dormant"
+    if plan["suggestions"]:
+        progress += f", {format_count(plan['suggestions'], 'suggestion')}"
+    return progress
 
 
 def _select_plans(plans: list[ScannedPlan], *, unfold: bool) -> list[ScannedPlan]:
@@ -153,7 +159,7 @@ def _summarize_idle_plans(plans: list[ScannedPlan]) -> str:
         if names := [_strip_owner(plan["item"]) for plan in idle_plans if plan["activity"] == kind]:
             more = ", …" if names[MAX_FOLDED_NAMES:] else ""
             groups.append(f"{len(names)} {kind} ({', '.join(names[:MAX_FOLDED_NAMES])}{more})")
-    return f"{', '.join(groups)}: see `{get_program_name()} status --all`" if groups else ""
+    return f"{', '.join(groups)}\n  Show all: `{get_program_name()} status --all`" if groups else ""
 
 
 def show_roll_up(plan: PlanRollUp, *, whole: bool = True, headline: str = "") -> None:
@@ -172,6 +178,8 @@ def show_roll_up(plan: PlanRollUp, *, whole: bool = True, headline: str = "") ->
     title = Text.assemble(_build_item_link(plan), "  ", (_sanitize_line(plan["title"]), "bold"))
     output.print(title, no_wrap=not whole, overflow="ellipsis")
     output.print(Text(headline, "bold") if headline else _render_progress(plan))
+    if apart := _describe_work_apart(plan):
+        output.print(Text(apart, "dim"))
     if own_status := _describe_own_status(plan):
         output.print(Text(own_status))
     output.print()
@@ -179,12 +187,10 @@ def show_roll_up(plan: PlanRollUp, *, whole: bool = True, headline: str = "") ->
     has_open_work = any(work[key] for key in open_keys)
     keys = open_keys if has_open_work and not whole else _TABLE_GROUP_SEQUENCE
     groups = [[_build_work_row(entry, key) for entry in work[key]] for key in keys]
-    max_rows = sum(map(len, groups)) if whole else max(10, output.height - 9)
+    max_rows = sum(map(len, groups)) if whole else max(10, output.height - 8)
     rows = _select_rows_that_fit(groups, max_rows)
     if rows:
         print_table(("status", "item", "title", "why"), rows, wrap=whole)
-    if plan["indirect"]:
-        output.print("\nWhat the plan needs only indirectly is listed, but not in its total.", style="dim")
     if hidden_count := sum(map(len, work.values())) - len(rows):
         output.print(
             f"\n{hidden_count} more: {get_program_name()} status '{_strip_owner(plan['item'])}' --all", style="dim"
@@ -246,7 +252,7 @@ def _render_roll_up(plan: PlanRollUp, headline: str, width: int | None) -> Itera
     yield from _render_plan(plan, width, headline)
     if own_status := _describe_own_status(plan):
         yield Text(f"    {own_status}")
-    for key, label in chain(_GROUP_LABELS.items(), _FURTHER_GROUP_LABELS.items()):
+    for key, label in _GROUP_LABELS.items():
         if rows := plan["work"][key]:
             yield _render_heading(label.capitalize(), str(len(rows)))
         for entry in rows:
@@ -305,7 +311,7 @@ def _render_plan_list(
     if listed[max_plans:]:
         yield Text(f"  … and {len(listed) - max_plans} more: --web and --json have all", "dim")
     if not unfold and (folded := _summarize_idle_plans(plans)):
-        yield Text(f"  {folded}", "dim")
+        yield Text(indent(folded, "  "), "dim")
 
 
 def _render_plan_files(files: list[PlanFileLink]) -> Iterator[Text]:
@@ -338,18 +344,22 @@ def _render_plan(plan: ScannedPlan, width: int | None, headline: str = "") -> It
     if headline:
         yield Text(f"    {headline}")
     yield Text.assemble("    ", _render_progress(plan), "  ", (plan["url"], "dim"))
+    if apart := _describe_work_apart(plan):
+        yield Text(f"    {apart}", "dim")
+
+
+def _describe_work_apart(plan: ScannedPlan) -> str:
+    return str(_ROLL_UP_TEXTS.not_in_total(**plan["not_in_total"]))
 
 
 def _render_progress(plan: ScannedPlan) -> Text:
-    """Return a plan's progress bar, followed by the counts of its work by status."""
+    """Return a plan's progress bar, followed by the parts of its total."""
     done = plan["done"]
     total = plan["total"]
     without_work = "no work is left" if plan["dropped"] else "no work is linked yet"
     parts = [f"{done} of {total} done" if total else without_work]
-    counts = {key: plan[key] for key in _GROUP_LABELS if key != "goals"} | {"tasks": plan["tasks"] + plan["goals"]}
-    parts += [f"{counts[key]} {label}" for key, label in _GROUP_LABELS.items() if counts.get(key)]
-    if 0 < done < total and plan["also_open"]:
-        parts.append(f"{plan['also_open']} of these in the bar but not in the total")
+    if open_parts := _ROLL_UP_TEXTS.states(**plan["open_parts"], criteria=0, criteria_met=0):
+        parts.append(str(open_parts).strip("· "))
     if plan["suggestions"]:
         parts.append(f"{format_count(plan['suggestions'], 'suggestion')} to check")
     if plan["criteria"]:

@@ -74,12 +74,12 @@ def test_overview_lists_a_plan_that_has_only_suggestions(run):
     assert [plan["suggestions"] for plan in json.loads(run("--json"))["plans"]] == [2]
 
 
-def test_status_says_that_the_bar_counts_a_task_which_the_total_does_not(run, harness):
+def test_status_names_the_open_task_that_the_total_does_not_count(run, harness):
     harness.edit_body("anna", PLAN, "- [x] WAZAA#31\n- [ ] Print a logo")
     command(harness, "/ecos link FLUENCE#20 as contains")
-    assert "in the bar" not in run(PLAN)
+    assert "Not in the total: 1 open task" in run(PLAN)
 
     harness.act(acts.CloseIssue("anna", RepoName("gerivdb", "WAZAA"), 31))
     settle(harness)
 
-    assert "1 of these in the bar but not in the total" in run(PLAN)
+    assert "Not in the total: 1 open task" in run(PLAN)

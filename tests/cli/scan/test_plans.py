@@ -43,7 +43,7 @@ def test_scan_detects_plans_by_sub_issues_checklists_and_labels(run: InProcessCl
 
 
 def test_scan_prints_plans_ready_and_blocked_issues_and_next_steps(run: InProcessCli, hub: MockedGitHub) -> None:
-    assert "\n  1 dormant (api#1): see `ecos status --all`\n" in run("scan", "octo").out
+    assert "\n  1 dormant (api#1)\n    Show all: `ecos status --all`\n" in run("scan", "octo").out
     hub.act(acts.OpenPull("anna", API, "Migrate", "Fixes #4"))
 
     told = run("scan", "octo")

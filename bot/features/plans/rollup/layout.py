@@ -27,7 +27,7 @@ from bot.state.pending import WrittenAspect
 from bot.state.relation_limits import MAX_RELATIONS_PER_ISSUE
 from bot.text.plain import truncate_line
 from bot.text.templates import Markdown, TemplateMacros
-from bot.work.breakdown import Place, count_statuses_by_place
+from bot.work.breakdown import Place, count_open_parts, count_work_apart
 from bot.work.count import count_filled_cells, count_plan
 from bot.work.endings import is_dropped
 from bot.work.plan import is_plan_open_with_all_work_done, list_entries_keeping_plan_open
@@ -148,24 +148,12 @@ def _render_heading(data: RollupData, audience: Audience, changed_at: Instant) -
     """Render the top of the roll-up: the plan's name, the progress bar, the parts of its total, and what is apart."""
     texts = TEXTS[audience.language]
     count = data.count
-    by_place = count_statuses_by_place(data.places, audience.work)
-    counted = by_place[Place.COUNTED]
     remainder = texts.states(
-        blocked=counted[WorkStatus.BLOCKED],
-        in_progress=counted[WorkStatus.IN_PROGRESS],
-        in_review=counted[WorkStatus.IN_REVIEW],
-        ready=counted[WorkStatus.READY],
-        on_hold=counted[WorkStatus.ON_HOLD],
-        unfiled=counted[None],
+        **count_open_parts(data.places, audience.work),
         criteria=len(data.progress.criteria),
         criteria_met=data.progress.ticked_criteria_count,
     )
-    apart = texts.not_in_total(
-        tasks=by_place[Place.BESIDE].total(),
-        subtasks=by_place[Place.NESTED].total(),
-        blockers=by_place[Place.OUTSIDE].total(),
-        dropped=count.dropped,
-    )
+    apart = texts.not_in_total(**count_work_apart(data.places, count))
     filled = count_filled_cells(PROGRESS_BAR_WIDTH, done=count.done, total=count.total, also_open=count.also_open)
     headline = texts.head(
         name=audience.render_item_link(data.item),
