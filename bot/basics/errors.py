@@ -12,8 +12,8 @@
 Raise the most specific type; never swallow an error. This file imports nothing of the project.
 """
 
-START_ADVICE = "start it with `ecos up`, or on a server with `ecos serve`"
-"""What to do about a bot that does not answer, where its kind of installation is not known."""
+START_ADVICE = "\n  Start it: `ecos up`\n  On a server: `ecos serve`"
+"""The lines of advice for a bot that does not answer, where its kind of installation is not known."""
 
 
 class EcosError(Exception):

@@ -15,7 +15,7 @@ COMPLETION_VARIABLE = "_ECOS_COMPLETE"
 """The variable with which a shell asks for completions."""
 DESCRIBE_ALL_KEY = "describe_all_commands"
 """The key in the ``meta`` of click's context with which ``ecos help --all`` asks for the long list."""
-FIRST_STEPS_HINT = "`ecos scan OWNER` reads your repositories, and `ecos demo` lets you try ecos"
+FIRST_STEPS_HINT = "\n  Read your repositories: `ecos scan OWNER`\n  Try ecos: `ecos demo`"
 UNQUOTED_ITEM_HINT = "If you typed #12: a shell takes that for a comment. Quote it with its repository: 'REPO#12'"
 
 

@@ -14,6 +14,11 @@ def get_fact[Text: str](message: Text) -> Text:
     return type(message)(message.partition("\n")[0])
 
 
+def get_advice[Text: str](message: Text) -> Text:
+    """Return what follows the fact of ``message``: its labelled lines, each after its line break."""
+    return type(message)(message[len(get_fact(message)) :])
+
+
 def list_command_lines[Text: str](message: Text) -> list[Text]:
     """List the labelled lines of ``message``, each of which has one command."""
     return [type(message)(line) for line in message.split("\n")[1:] if line]
@@ -27,28 +32,17 @@ def join_messages(messages: Iterable[Markdown]) -> Markdown:
     return Markdown("\n").join((fact, *commands))
 
 
-def fit_on_one_line(message: str) -> str:
-    """Return ``message`` with its commands behind its fact, for a pipe or a JSON value."""
-    return str(message).replace("\n", " ")
-
-
 def indent_commands(message: str) -> str:
     """Indent the commands of ``message`` below its fact, for a terminal or an entry of a list."""
     return "\n  ".join((str(get_fact(message)), *list_command_lines(message)))
 
 
-def join_lines(message: Markdown) -> Markdown:
+def fit_on_one_line[Text: str](message: Text) -> Text:
     """Return ``message`` as one paragraph. A labelled line that ends with a command gets its full stop."""
-    facts, *advice = message.split("\n")
-    return Markdown(" ").join((facts, *(line + "." if line.endswith("`") else line for line in advice)))
+    lines = (line.strip() + "." if line.endswith("`") else line.strip() for line in list_command_lines(message))
+    return type(message)(" ".join((get_fact(message), *lines)))
 
 
 def nest_lines(message: Markdown) -> Markdown:
     """Return ``message`` for a row of a list, with each labelled line as a row of an inner list."""
     return Markdown("\n  - ").join(message.split("\n"))
-
-
-def split_advice(message: Markdown) -> tuple[Markdown, Markdown]:
-    """Return the facts of ``message``, and its labelled lines, each after its line break."""
-    facts, line_break, advice = message.partition("\n")
-    return facts, line_break + advice

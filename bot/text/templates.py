@@ -16,7 +16,7 @@ from jinja2 import Environment, StrictUndefined
 from markupsafe import Markup as Markdown
 
 from bot.basics.vocabulary import OPERATOR_LOGIN, Language
-from bot.text.advice import get_fact
+from bot.text.advice import get_advice, get_fact
 from bot.text.escape import escape_for_github, escape_keeping_code, format_inline_code
 from bot.text.lazy_pattern import compile_lazily
 
@@ -118,7 +118,7 @@ def _get_environment() -> Environment:
     environment.filters["with_code"] = lambda words: Markdown(escape_keeping_code(words))  # noqa: S704 escaped here
     environment.filters["code"] = lambda words: Markdown(format_inline_code(words))  # noqa: S704 escaped here
     environment.filters["fact"] = get_fact
-    environment.filters["commands"] = lambda message: message[len(get_fact(message)) :]
+    environment.filters["commands"] = get_advice
     environment.filters["person"] = _name_person_in_french
     environment.filters["account"] = _name_account_in_french
     return environment

@@ -34,7 +34,7 @@ async def call(answers: list[bytes], *, repeatable: bool) -> int:
 @pytest.mark.parametrize("broken", [b"", CUT, b"SSH-2.0\r\n\r\n"])
 async def test_only_read_only_request_is_retried_after_broken_response(broken: bytes) -> None:
     assert await call([broken, CHUNKED], repeatable=True) == 7
-    with pytest.raises(Outage, match="start it with `ecos up`"):
+    with pytest.raises(Outage, match="Start it: `ecos up`"):
         await call([broken, CHUNKED], repeatable=False)
 
 

@@ -45,7 +45,7 @@ def test_environment_and_local_data_folder_override_remembered_installation(user
     assert choose(user | {"ECOS_URL": "http://127.0.0.1:1"}) is None
     Path(".ecos").mkdir()
     assert choose(user) is None
-    with pytest.raises(Outage, match=f"your installation is in {folder}"):
+    with pytest.raises(Outage, match=f"Your installation is in {folder}"):
         remote.resolve_address(user)
 
 

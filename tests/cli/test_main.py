@@ -159,8 +159,7 @@ def test_missing_ledger_error_names_ecos_data_dir_variable(ecos: Ecos, word: str
     told = ecos(word, *more, ECOS_DATA_DIR="/nowhere")
 
     assert told.code == 2
-    assert told.err.startswith("ECOS_DATA_DIR: ")
-    assert told.err.count("\n") == 1
+    assert re.fullmatch(r"ECOS_DATA_DIR: .*\n(  .*: `ecos .*`\n)+", told.err)
 
 
 def test_cli_ignores_clicks_automatic_environment_variables(ecos: Ecos, monkeypatch: pytest.MonkeyPatch) -> None:

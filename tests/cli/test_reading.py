@@ -196,7 +196,7 @@ def test_issue_number_without_repository_fails_with_syntax_hint(ecos: Ecos) -> N
 
 
 def test_why_command_shows_action_ids_where_its_error_hint_says(ecos: Ecos, helping: Decided) -> None:
-    assert "an action's id where `ecos why` tells its delivery" in ecos("why", "0-0-0").err
+    assert "actions: `ecos why GUID`" in ecos("why", "0-0-0").err
     assert f"({make_action_id(helping.cause, 0)})" in ecos("why", helping.cause).out
 
 
@@ -228,7 +228,7 @@ def test_link_and_unlink_fail_without_running_bot(ecos: Ecos) -> None:
         told = ecos(*words)
 
         assert told.code == 1
-        assert "start it with `ecos serve`" in told.err
+        assert "Start it: `ecos serve`" in told.err
 
 
 def test_parked_command_lists_nothing_and_retry_fails_when_no_event_is_parked(ecos: Ecos) -> None:

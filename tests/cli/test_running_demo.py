@@ -190,7 +190,7 @@ def test_a_command_waits_while_the_demo_loads(
         stack.enter_context(announce_demo(user, loading))
         monkeypatch.setattr("time.sleep", lambda _: stack.close())
         assert terminal.main(["status"], user) == 1
-        assert "start it again with `ecos demo`" in capfd.readouterr().err
+        assert "again: `ecos demo`" in capfd.readouterr().err
 
 
 def test_killed_demo_is_ignored_and_next_demo_removes_its_state_file(user: User, tmp_path: Path) -> None:

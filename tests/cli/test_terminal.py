@@ -12,11 +12,19 @@ import pytest
 
 from bot.cli.output import styled
 from bot.cli.scan import screen
+from bot.work.breakdown import OpenParts, WorkApart
 from tests.cli.conftest import Ecos, strip_terminal_styles
 from tests.cli.played import PlayedStory
 
 COLOUR = re.compile(r"\x1b\[(?:[0-9]+;)*3[0-7]")
 HOSTILE = "[red]a[/red] :smile: \x1b[2J\nb"
+OTHER_COUNTS = {
+    "criteria": 0,
+    "also_open": 0,
+    "suggestions": 0,
+    "open_parts": dict.fromkeys(OpenParts.__annotations__, 0),
+    "not_in_total": dict.fromkeys(WorkApart.__annotations__, 0),
+}
 
 
 @pytest.fixture
@@ -84,17 +92,18 @@ def test_large_plan_is_truncated_to_screen_height_with_rows_of_each_open_status(
         key: [item | {"status": key, "reasons": ["why " * 30]}] * sizes.get(key, 0)
         for key in (*sizes, "tasks", "goals", "uncounted_ticked", "uncounted_pulls", "dropped")
     }
-    counts = {key: len(rows) for key, rows in work.items()} | {"criteria": 0, "also_open": 0, "suggestions": 0}
+    counts = {key: len(rows) for key, rows in work.items()} | OTHER_COUNTS
     item |= {"status": "in progress", "can_be_closed": False}
 
-    plan = {"total": 452, "activity": "live", "state": "open", "work": work, "indirect": True}
+    counts["not_in_total"] = {"tasks": 0, "subtasks": 0, "blockers": 1, "dropped": 0}
+    plan = {"total": 452, "activity": "live", "state": "open", "work": work}
 
     screen.show_roll_up(item | counts | plan, whole=False)
 
     lines = capsys.readouterr().out.splitlines()
     assert len(lines) < 24
     assert {line[:7] for line in lines} >= {"in prog", "waiting", "ready  ", "on hold"}
-    assert lines[-1] == "437 more: ecos status 'api#1' --all"
+    assert lines[-1] == "436 more: ecos status 'api#1' --all"
 
 
 def test_plan_without_open_work_shows_its_finished_work(
@@ -117,9 +126,9 @@ def test_plan_without_open_work_shows_its_finished_work(
         )
     }
     work["done"] = [item | {"title": "Store harvests", "status": "done", "reasons": []}] * 3
-    counts = {key: len(rows) for key, rows in work.items()} | {"criteria": 0, "also_open": 0, "suggestions": 0}
+    counts = {key: len(rows) for key, rows in work.items()} | OTHER_COUNTS
     item |= {"status": "in progress", "can_be_closed": True}
-    plan = {"total": 3, "activity": "live", "state": "open", "work": work, "indirect": False}
+    plan = {"total": 3, "activity": "live", "state": "open", "work": work}
 
     screen.show_roll_up(item | counts | plan, whole=False)
 
@@ -145,7 +154,7 @@ def test_commands_in_empty_folder_suggest_scan_or_demo(
 
     told = ecos(*line.split(), ECOS_DATA_DIR="")
 
-    assert re.search("`ecos scan OWNER`.*`ecos demo`", told.err)
+    assert re.search(r"`ecos scan OWNER`\n.*`ecos demo`", told.err)
 
 
 def test_inline_html_in_markdown_is_stripped_without_extra_blank_lines(capsys: pytest.CaptureFixture[str]) -> None:
@@ -207,9 +216,9 @@ def test_open_task_is_not_shown_as_done_when_ticked_task_has_same_title(
     }
     plan = {"item": "acme/api#1", "url": "https://github.com/", "title": "Plan", "state": "open"}
     plan |= {"status": "in progress", "can_be_closed": False}
-    counts = {key: len(rows) for key, rows in work.items()} | {"criteria": 0, "also_open": 0, "suggestions": 0}
+    counts = {key: len(rows) for key, rows in work.items()} | OTHER_COUNTS
 
-    screen.show_roll_up({**plan, **counts, "total": 2, "activity": "live", "work": work, "indirect": False})
+    screen.show_roll_up({**plan, **counts, "total": 2, "activity": "live", "work": work})
 
     rows = [line.split() for line in capsys.readouterr().out.splitlines()[-2:]]
     assert rows == [["not", "filed", "yet", "Test"], ["done", "Test"]]

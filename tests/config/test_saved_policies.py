@@ -164,7 +164,7 @@ def test_serve_and_doctor_warn_about_a_policy_without_owners(
     found = [str(finding) for finding in check_policy(state, "", running=False)]
 
     assert "it lists no `owners`" in capsys.readouterr().err
-    assert found[-1].startswith("warn   policy: it lists no `owners`")
+    assert found[-1].startswith("warn   ecosystem.yml: it lists no `owners`")
 
 
 def test_owners_are_compared_without_letter_case(file: Path) -> None:
@@ -190,7 +190,7 @@ def test_replacing_the_active_policy_with_an_empty_file_is_rejected(file: Path) 
     state = replace(State(), policy=read_policy(file), policy_hash="a hash")
     file.write_text("")
 
-    assert "wrong  policy: ecos will not start with this file" in str(
+    assert "wrong  ecosystem.yml: ecos will not start with this file" in str(
         [str(finding) for finding in check_policy(state, str(file), running=True)]
     )
     with pytest.raises(Misconfigured, match="the file is empty now"):

@@ -117,7 +117,7 @@ async def test_parked_events_can_be_retried_or_dropped_through_the_running_bot(
 
     assert listed[1].startswith("terminal:retried  a rule broke\nterminal:dropped  a rule broke\n")
     assert away[0] == 1
-    assert "start it with `ecos serve`" in away[2]
+    assert "Start it: `ecos serve`" in away[2]
     assert retried[:2] == (0, "terminal:retried: retry\n")
     assert dropped[:2] == (0, "terminal:dropped: drop\n")
     assert unknown[0] == 1
@@ -177,7 +177,7 @@ async def test_cli_reports_an_unreachable_bot(tmp_path: Path) -> None:
     code, _, err = await ecos({"ECOS_DATA_DIR": str(data)}, *LINK)
 
     assert code == 1
-    assert "start it with `ecos up`" in err
+    assert "Start it: `ecos up`" in err
 
 
 async def test_cli_with_a_wrong_operator_token_gets_401(tmp_path: Path, observer: Observer | None) -> None:

@@ -14,7 +14,6 @@ from typing import Any
 import msgspec
 import pytest
 
-from bot.basics.errors import START_ADVICE
 from bot.basics.vocabulary import DAY
 from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.github.own import journal
@@ -100,7 +99,8 @@ async def test_status_verify_and_drafts_commands_read_old_ledger_without_loss(le
     """Fields that a later version added are no difference."""
     environment = {"ECOS_DATA_DIR": str(data)}
     told = (LEDGERS / f"{left}.json").read_text("utf-8")
-    then = json.loads(told.replace("does `ecos serve` run?", START_ADVICE))  # Advice for people may be reworded.
+    advice = "start it with `ecos up`, or on a server with `ecos serve`"
+    then = json.loads(told.replace("does `ecos serve` run?", advice))  # Advice for people may be reworded.
     now = json.loads((await ecos(environment, "status", "--json"))[1])
     verified = await ecos(environment, "log", "verify")
     drafts = await ecos(environment, "drafts")

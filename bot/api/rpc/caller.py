@@ -52,7 +52,7 @@ class Unreachable(Outage):
 
     def __init__(self, address: BotAddress, error: Exception, *, sent: bool = True, advice: str = "") -> None:
         reason = str(error) or type(error).__name__
-        ending = f": {advice}" if advice else f" ({reason}): {START_ADVICE}"
+        ending = f": {advice}" if advice else f" ({reason}).{START_ADVICE}"
         super().__init__(f"ecos does not answer at {address.url}{ending}")
         self.may_have_arrived = sent
         """Whether the request may have reached the bot."""

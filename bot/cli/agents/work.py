@@ -2,6 +2,7 @@
 
 import asyncio
 import json
+import re
 from collections.abc import Callable, Iterator, Mapping
 from functools import partial
 from inspect import cleandoc
@@ -29,6 +30,7 @@ from bot.cli.output.formatting import (
     warn_if_stale,
 )
 from bot.cli.output.markdown import is_stdout_terminal, show_table
+from bot.cli.output.summary import print_wrapped, quote_command
 from bot.cli.scan.offline import list_ready_offline
 from bot.cli.terminal import json_option, pass_settings
 from bot.config.variables import read_variables_with_defaults
@@ -171,14 +173,36 @@ def _render_overlaps(claim: ItemRow) -> Iterator[str]:
 
 def _print_ready_tables(result: ReadyList) -> None:
     print_safe_text(_format_counts(result))
-    ready = [(str(row["item"]), _format_title(row), _format_rank_reason(row)) for row in result["ready"]]
-    taken = [(str(row["item"]), _format_status({**row, "item": ""})) for row in result["taken"]]
+    owners = {str(row["item"]).partition("/")[0] for row in (*result["ready"], *result["taken"])}
+    shared_owner = f"{owners.pop()}/" if len(owners) == 1 else ""
+
+    def shorten(words: object) -> str:
+        return re.sub(rf"(?<![\w./-]){re.escape(shared_owner)}(?=[\w.-]+#\d)", "", str(words))
+
+    ready = [(shorten(row["item"]), _format_title(row), shorten(_format_rank_reason(row))) for row in result["ready"]]
+    taken = [(shorten(row["item"]), shorten(_describe_taken(row))) for row in result["taken"]]
     for name, header, rows in (("ready", ("title", "why"), ready), ("taken", ("in progress",), taken)):
         if rows:
             print_safe_text("")
             show_table(("item", *header), rows)
         if omitted := result["counts"][name] - len(rows):
             print_safe_text(f"… and {omitted} more (--limit)")
+    if ready:
+        print_wrapped([f"\nStart an agent on the first: {quote_command('run', str(result['ready'][0]['item']))}"])
+
+
+def _describe_taken(row: ItemRow) -> str:
+    """Say who has an item, such as "claimed by kiva until …", or else why it is in progress."""
+    if not (status := row.get("status")):
+        return "; ".join(row.get("reasons", ()))
+    parts = (
+        status.replace("-", " "),
+        f"by {row['holder']}" if row.get("holder") else "",
+        f"({row['instance']})" if row.get("instance") else "",
+        f"in {row['pull_request']}" if row.get("pull_request") else "",
+        f"until {truncate_to_minute(row['until'])}" if "until" in row else "",
+    )
+    return " ".join(filter(None, parts)).replace("in review by", "in review, work of")
 
 
 def _name_status(key: str) -> str:

@@ -3,6 +3,9 @@
 from dataclasses import dataclass
 from enum import StrEnum
 
+_LABELS_BY_SUBJECT = {"ledger": "database", "policy": "ecosystem.yml"}
+"""What people read in place of the subjects that ``--json`` has."""
+
 
 class DiagnosisStatus(StrEnum):
     """The result of one check. The members are in the order in which diagnoses are printed."""
@@ -28,7 +31,8 @@ class Diagnosis:
     """The message: what was found and, for a problem, how to fix it. Each further line is a labelled command."""
 
     def __str__(self) -> str:
-        return f"{self.status:<5}  {self.about}: {self.words}".replace("\n", "\n       ")
+        label = _LABELS_BY_SUBJECT.get(self.about, self.about)
+        return "\n       ".join(line.lstrip() for line in f"{self.status:<5}  {label}: {self.words}".split("\n"))
 
 
 def report_ok(subject: str, message: str) -> Diagnosis:

@@ -24,6 +24,7 @@ from bot.state.model import State
 from bot.state.views import list_parked_causes
 from bot.system.disk import BYTES_PER_MB, measure_disk_space
 from bot.system.private_files import format_restrict_command, format_restrict_key_command, is_exposed
+from bot.text.advice import get_advice, get_fact
 
 _VALID_SETTINGS = {"ECOS_APP_ID": "1", PRIVATE_KEY_VARIABLE: "a key", "ECOS_WEBHOOK_SECRET": "a secret"}
 """Valid stand-ins for the required settings, so that one variable can be tested at a time."""
@@ -94,7 +95,8 @@ def check_replica(environment: Mapping[str, str]) -> Iterator[Diagnosis]:
     try:
         checks = fetch_readiness_checks(environment)
     except (Misconfigured, Outage) as error:
-        yield report_wrong(_BOT_SUBJECT, f"{error}; so GitHub was not asked")
+        fact = get_fact(str(error)).removesuffix(".")
+        yield report_wrong(_BOT_SUBJECT, f"{fact}; so GitHub was not asked{get_advice(str(error))}")
         return
     for name, check in checks.items():
         make_diagnosis: Callable[[str, str], Diagnosis] = report_ok if check.get("ok") is True else report_wrong
@@ -112,7 +114,8 @@ def add_wrong_settings(replica: Diagnosis, settings: Iterable[Diagnosis], enviro
     names = ", ".join(name for name in wrong_settings if environment.get(name, "").strip())
     if replica.about != _BOT_SUBJECT or not names:
         return replica
-    return report_wrong(_BOT_SUBJECT, f"{replica.words}. First correct {names}, or no bot can start")
+    fact = f"{get_fact(replica.words)}. First correct {names}, or no bot can start"
+    return report_wrong(_BOT_SUBJECT, fact + get_advice(replica.words))
 
 
 def check_ledger(history: LedgerReader, state: State) -> Iterator[Diagnosis]:

@@ -133,7 +133,7 @@ def _judge_planner(setup: RunnerSetup) -> Diagnosis:
         return report_ok("planner", setup.planner or "the language model")
     elif setup.planner_obstacle == JobObstacle.NOT_GRANTED:
         cause = f"the token of {setup.planner} may not plan"
-        remedy = "replace it with `ecos token revoke NAME` and `ecos agent add NAME --jobs`"
+        remedy = "replace it\nRevoke it: `ecos token revoke NAME`\nMake another: `ecos agent add NAME --jobs`"
     elif setup.is_starting or not setup.connected_agents:
         return report_skipped("planner", f"{setup.planner} is checked once its runner is connected")
     else:

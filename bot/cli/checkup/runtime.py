@@ -95,7 +95,7 @@ def check_messaging(full_report: BotReport) -> Iterator[Diagnosis]:
         if jobs["dead"]:
             yield report_warning(f"queue {name}", f"{jobs['dead']} dead\nDetails: `ecos jobs`")
         if jobs["waiting"] and not jobs["running"]:
-            advice = "start `ecos worker`, or see ECOS_LOCAL_QUEUES"
+            advice = "start a worker, or see ECOS_LOCAL_QUEUES\nStart one: `ecos worker`"
             yield report_warning(f"queue {name}", f"{jobs['waiting']} waiting, none running: {advice}")
 
 

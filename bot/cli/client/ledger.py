@@ -73,8 +73,8 @@ class LedgerView:
         resolved = name_lookup.look_up_mention(mention, None, self.state)
         if resolved is None:
             raise UserMistake(
-                f"ecos knows no repository as {reference} names it: "
-                "check the name, or read it with `ecos scan OWNER/REPO`"
+                f"ecos knows no repository as {reference} names it: check the name.\n"
+                "  Read a repository: `ecos scan OWNER/REPO`"
             )
         return resolved[1]
 
@@ -86,10 +86,9 @@ def open_ledger_reader(environment: Mapping[str, str]) -> Iterator[LedgerReader]
     if not _has_ledger_file(path):
         raise_if_ledger_lost(path)
         raise Misconfigured(
-            f"ECOS_DATA_DIR: no database in {path.parent}; name the bot's folder. If you have none, {FIRST_STEPS_HINT}"
+            f"ECOS_DATA_DIR: no database in {path.parent}; name the bot's folder, if you have one.{FIRST_STEPS_HINT}"
             if environment.get("ECOS_DATA_DIR")
-            else f"ecos has no data in this folder: {FIRST_STEPS_HINT}. "
-            "For a bot's folder elsewhere, set ECOS_DATA_DIR."
+            else f"ecos has no data in this folder. For a bot's folder elsewhere, set ECOS_DATA_DIR.{FIRST_STEPS_HINT}"
         )
     refuse_git_tracked_folder(get_data_dir(environment))
     with LedgerReader(path) as history:
@@ -151,7 +150,9 @@ def open_ledger_view(
         if is_only_scan and state.imports and not quiet:
             names = sorted(str(state.repositories[repo].snapshot.name) for repo in state.imports)
             more = f" and {len(names) - 1} more" if names[1:] else ""
-            print_safe_text(f"Only a part of {names[0]}{more} is scanned: `ecos scan {names[0]}` reads all.", err=True)
+            print_safe_text(
+                f"Only a part of {names[0]}{more} is scanned.\n  Read all: `ecos scan {names[0]}`", err=True
+            )
         api_url = environment.get("ECOS_GITHUB_API_URL", "").strip()
         state = add_filed_issues(add_missing_plan_entries(state, history), history.get_text)
         yield LedgerView(history, build_scan_view(state), api_url, is_only_scan)

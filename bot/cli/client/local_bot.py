@@ -36,38 +36,35 @@ def read_terminal_token(environment: Mapping[str, str]) -> str:
 
 
 def _choose_start_advice(environment: Mapping[str, str]) -> str:
-    """Return advice on how to start or find the bot, based on what the data folder contains."""
+    """Return what follows "no bot runs.": how to start or find it, based on what the data folder contains."""
     folder = get_data_dir(environment)
     installation = find_installation(environment)
     if installation == folder.resolve():
         return _name_start_command(folder)
     if get_local_group_path(folder).exists():
-        return "start it with `ecos orchestrate`"
+        return "\n  Start it: `ecos orchestrate`"
     if name := find_pbft_member_name({"ECOS_DATA_DIR": str(folder)}):
         command = "executor" if name == EXECUTOR_NAME else "serve"
-        return f"start it with `ecos {command} --group {name}.yml`"
+        return f"\n  Start it: `ecos {command} --group {name}.yml`"
     if installation and not (get_settings_path(folder).exists() or get_operator_token_path(folder).exists()):
         return (
-            f"your installation is in {installation}: set ECOS_DATA_DIR to that, "
-            f"or run this without ECOS_DATA_DIR in a folder that has no {DEFAULT_DATA_DIR}"
+            f" Your installation is in {installation}: set ECOS_DATA_DIR to that, "
+            f"or run this without ECOS_DATA_DIR in a folder that has no {DEFAULT_DATA_DIR}."
         )
     if find_ledger_to_read(folder).exists():
         with suppress(Misconfigured):
             if is_scanned({"ECOS_DATA_DIR": str(folder)}) and not get_settings_path(folder).exists():
-                return "a scan only reads. Start the bot with `ecos up`, and then run this again"
+                return " A scan only reads.\n  Start the bot first: `ecos up`"
         return _name_start_command(folder)
-    return (
-        "`ecos up` sets one up and starts it. On a server, start it with `ecos serve`. "
-        f"Without a bot, {FIRST_STEPS_HINT}"
-    )
+    return f"\n  Set one up and start it: `ecos up`\n  On a server: `ecos serve`{FIRST_STEPS_HINT}"
 
 
 def _name_start_command(folder: Path) -> str:
     with suppress(Misconfigured):
         settings = read_settings_file(folder)
         if settings and not settings.get("ECOS_APP_ID"):
-            return "start it with `ecos up`"
-    return "start it with `ecos serve`"
+            return "\n  Start it: `ecos up`"
+    return "\n  Start it: `ecos serve`"
 
 
 def _read_bot_file(path: Path, environment: Mapping[str, str]) -> str:
@@ -75,7 +72,7 @@ def _read_bot_file(path: Path, environment: Mapping[str, str]) -> str:
     try:
         return path.read_text("ascii")
     except FileNotFoundError:
-        raise Outage(f"no bot runs in {path.parent}: {_choose_start_advice(environment)}") from None
+        raise Outage(f"no bot runs in {path.parent}.{_choose_start_advice(environment)}") from None
     except PermissionError as error:
         raise Outage(
             f"{path}: {error.strerror}: only the bot's own user may speak to it; run this as that user"

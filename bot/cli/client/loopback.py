@@ -38,7 +38,7 @@ def fetch_readiness_checks(environment: Mapping[str, str]) -> Mapping[str, Mappi
     match _parse_json_object(response):
         case {"checks": dict(checks)} if checks:
             return checks
-    raise Outage(f"what answers at {url} (with {response.status_code}) is not ecos: {START_ADVICE}")
+    raise Outage(f"what answers at {url} (with {response.status_code}) is not ecos.{START_ADVICE}")
 
 
 def send_operator_request(
@@ -76,7 +76,7 @@ def _send_request(method: str, url: str, body: bytes | None, headers: Mapping[st
             return BotResponse(response.status, response.read().decode(errors="replace"))
     except (OSError, ValueError, HTTPException) as error:
         reason = str(error) or type(error).__name__
-        raise Outage(f"the bot does not answer at {url} ({reason}): {START_ADVICE}") from None
+        raise Outage(f"the bot does not answer at {url} ({reason}).{START_ADVICE}") from None
 
 
 def _parse_json_object(response: BotResponse) -> Mapping[str, Any]:

@@ -43,7 +43,7 @@ def resolve_address(environment: Mapping[str, str]) -> BotAddress:
     """
     remote_settings = read_remote_settings(read_variables_with_defaults(environment))
     if find_remote_url(environment) and not remote_settings.token:
-        raise Misconfigured("ECOS_TOKEN is not set: `ecos token add` on the bot's machine makes one")
+        raise Misconfigured("ECOS_TOKEN is not set.\n  Make one, on the bot's machine: `ecos token add`")
     if not remote_settings.token:
         return BotAddress(local_bot.read_bot_address(environment), local_bot.read_terminal_token(environment))
     # With a token, the user's installation gives its address and nothing else.

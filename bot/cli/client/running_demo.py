@@ -123,7 +123,7 @@ def redirect_to_demo(environment: Mapping[str, str], command: str) -> Mapping[st
     while not ready:
         time.sleep(0.1)
         if (announcement := _read_announcement(file)) is None:
-            raise Outage("the simulation has ended: start it again with `ecos demo` or `ecos sandbox --up`")
+            raise Outage("the simulation has ended.\n  Start it again: `ecos demo`, or `ecos sandbox --up`")
         demo, ready = announcement.demo, announcement.ready
     return build_demo_environment(environment, demo)
 

@@ -222,7 +222,7 @@ def _run_checks(
             yield from polling.check_token_available(environment)
     if keyless:
         executor_subjects = "deliveries, webhook, installations, ecosystem.yml and crews"
-        yield report_skipped("executor", f"run `ecos doctor` there for {executor_subjects}")
+        yield report_skipped("executor", f"it has {executor_subjects}\nCheck them there: `ecos doctor`")
         return
     policy_diagnoses = check_policy(state or State(), policy_path, running=running, grouped=grouped, app=app)
     yield from (_drop_passed_diagnoses(policy_diagnoses) if settings_fault or state is None else policy_diagnoses)

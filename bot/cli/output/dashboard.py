@@ -8,6 +8,6 @@ from bot.system.terminal import substitute_program_name
 def describe_dashboard_address(settings: DashboardSettings, url: str, key: str) -> str:
     """Return the dashboard's addresses for the standard output. Only a terminal gets the ``key``."""
     if key and not is_stdout_terminal():
-        hint = substitute_program_name("for the address with your key, run `ecos status --dashboard`")
+        hint = substitute_program_name("Address with your key: `ecos status --dashboard`")
         return f"{url}\n  {hint}"
     return format_dashboard_addresses(settings, url, key)

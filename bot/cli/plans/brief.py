@@ -113,7 +113,7 @@ def _show_entries(entries: Sequence[tuple[Entry, int]], audience: Audience) -> N
         rows.append((entry.rule, since, first_line))
         rows += (("", "", line) for line in other_lines if line)
         piped_lines.append(
-            _format_piped_line(entry.rule, since, fit_on_one_line(describe_entry(entry, audience, more)))
+            _format_piped_line(entry.rule, since, fit_on_one_line(str(describe_entry(entry, audience, more))))
         )
     show_table(("kind", "since", "what"), rows, "\n".join(piped_lines))
 
@@ -154,7 +154,7 @@ def _build_json_entry(entry: Entry, more: int, audience: Audience) -> ReminderJs
         "evidence": [get_issue_ref(state, item) for item in evidence],
         "cause": entry.turns[0].cause if entry.turns else None,
         "figures": dict(zip(FIGURE_NAMES[signal.rule], signal.figures, strict=True)) if signal else {},
-        "text": fit_on_one_line(describe_entry(entry, audience)),
+        "text": fit_on_one_line(str(describe_entry(entry, audience))),
         "more": more,
         "silence": format_silence_command(signal, audience) if signal else None,
         "next_step": describe_step(step, audience, audience.language) if step else None,

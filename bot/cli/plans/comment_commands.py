@@ -51,19 +51,18 @@ from bot.record.message import Message, MistakeNoted
 from bot.record.observed import DecisionObservations
 from bot.record.plain import to_plain
 from bot.system.clock import wall_clock
+from bot.text.advice import indent_commands
 
 _ITEM_SLOTS = {ArgumentSlot.TARGET, ArgumentSlot.SOURCE, ArgumentSlot.ISSUE}
 _ITEM_WITH_PUNCTUATION = re.compile(r"([#/][0-9]+)[.,;:!?]+$")
 """Matches an item's number together with the punctuation that follows it in a sentence."""
 _COMMA_AFTER_NUMBER = re.compile(r"(?<=[0-9]),\s*")
 _CONFIRMATIONS = {
-    "repair": "The repair is requested. An agent will add a commit or reply, and `ecos brief` says if none can start.",
+    "repair": "The repair is requested. An agent will add a commit or reply.\n\nIf none starts: `ecos brief`",
     "reject": "The draft is rejected. Its issue stays open.\n\nClose it with all its work: `ecos drop ITEM`",
 }
 """The bot has no words for these, since a reaction confirms the command in a thread."""
-_HOW_TO_CLOSE = (
-    "In a terminal, `ecos merge ITEM` offers to close a plan whose work is merged, and `ecos drop ITEM` gives one up"
-)
+_HOW_TO_CLOSE = "\n  Close a plan whose work is merged: `ecos merge ITEM`\n  Give a plan up: `ecos drop ITEM`"
 _PLACEHOLDER = re.compile(r"<([^>]+)>")
 
 
@@ -94,7 +93,7 @@ def _build_comment_only_stub(spec: CommandSpec[Any]) -> click.Command:
     hint = f"`{spec.name}` is for comments: write {spec.examples[0]} in the issue or pull request that it is about"
 
     def refuse_on_terminal(words: Sequence[str]) -> None:
-        raise UserMistake(f"{hint}. {_HOW_TO_CLOSE}" if spec.name == "close" else hint)
+        raise UserMistake(f"{hint}.{_HOW_TO_CLOSE}" if spec.name == "close" else hint)
 
     words = click.Argument(["words"], nargs=-1, type=click.UNPROCESSED)
     return click.Command(
@@ -181,7 +180,7 @@ def _show_answer(environment: Mapping[str, str], reply: CommandReply) -> None:
     if "review" in reply:
         show_review(reply["review"])
     if not wants_json() and (words := reply.get("next_step", {}).get("words")):
-        print_safe_text(f"\n{words}")
+        print_safe_text(f"\n{indent_commands(words)}")
 
 
 def _answer_from_ledger(
@@ -227,5 +226,5 @@ def _answer_from_ledger(
         if next_step:
             reply["next_step"] = to_plain(next_step)
         if not ledger.state.applied_index:
-            print_safe_text(f"ecos has no data here: {FIRST_STEPS_HINT}.", err=True)
+            print_safe_text(f"ecos has no data here.{FIRST_STEPS_HINT}", err=True)
         return reply

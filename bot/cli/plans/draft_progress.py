@@ -38,8 +38,8 @@ class DraftProgress:
     def raise_if_stuck(self) -> None:
         if self.seconds_without_change >= NO_PROGRESS_TIMEOUT_SECONDS:
             raise Outage(
-                f"proposal {self._draft_id} has made no progress for {NO_PROGRESS_TIMEOUT_SECONDS // 60} minutes: "
-                f"`ecos why {self._draft_id}` and `ecos jobs` tell more"
+                f"draft {self._draft_id} has made no progress for {NO_PROGRESS_TIMEOUT_SECONDS // 60} minutes.\n"
+                f"  Details: `ecos why {self._draft_id}`\n  Jobs: `ecos jobs`"
             )
 
     def record_wait(self, seconds: float) -> None:

@@ -160,8 +160,8 @@ def request_draft(environment: Mapping[str, str], words: Sequence[str], *, if_em
     reply_actions = (reply_action for reply_action in report[1].actions if isinstance(reply_action, action.Reply))
     messages = tuple(message for reply_action in reply_actions for message in reply_action.messages)
     if not messages:
-        hint = f"`ecos why {draft}` says why. In a muted issue, write `/ecos unmute`."
-        return {**reply, "ok": False, "message": f"Nothing is proposed: {hint}"}
+        hint = f"- See why: `ecos why {draft}`\n- In a muted issue, comment: `/ecos unmute`"
+        return {**reply, "ok": False, "message": f"Nothing is proposed.\n\n{hint}"}
     with open_ledger_view(environment) as ledger:
         reply["message"] = replies.render_reply(messages, ledger.build_audience())
     if (section := find_section(reply["message"], "draft")) is not None:
@@ -342,7 +342,7 @@ def _check_references(environment: Mapping[str, str], words: list[str], issue: s
     print_safe_text(f"Checking {issue}; each reference may take a few seconds.")
     report, _ = _wait_for_draft_report(environment, draft) or (None, None)
     if not isinstance(report, BibliographyPapersChecked):
-        raise Outage(f"draft {draft} has no result: `ecos why {draft}` tells more")
+        raise Outage(f"draft {draft} has no result.\n  Details: `ecos why {draft}`")
     with open_ledger_reader(environment) as history:
         text = (report.body and history.get_text(report.body)) or ""
     message = _describe_outcome(report.outcome, draft)

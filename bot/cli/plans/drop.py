@@ -17,6 +17,7 @@ from bot.config.installation import is_in_agent_run
 from bot.features.agents.runs.operations import DROP, FOLLOW_DROP
 from bot.runner_api.drops import DropIssue, DropPreview, DropProgress, FollowDrop
 from bot.system.terminal import has_terminal
+from bot.text.advice import indent_commands
 
 POLL_INTERVAL_SECONDS = 0.5
 MAX_POLLS = 240
@@ -39,12 +40,12 @@ def drop_command(environment: Mapping[str, str], issue: str, *, yes: bool) -> in
     and closes them with the plan. Merged work and people's pull requests stay.
     """
     if is_in_agent_run(environment):
-        raise UserMistake("only a person can drop an issue: propose it with `ecos ask`")
+        raise UserMistake("only a person can drop an issue.\n  Propose it: `ecos ask`")
     issue = complete_item(strip_punctuation(issue), environment)
     preview = call_as_operator(environment, DROP, DropIssue(issue))
     if not preview.is_dropped:
         print_safe_text(f"{preview.item}: {collapse_whitespace(preview.title)}")
-        show_sentences(preview.sentences)
+        show_sentences(map(indent_commands, preview.sentences))
         if not (yes or _confirm_drop(preview)):
             raise UserMistake("nothing was dropped")
         preview = call_as_operator(environment, DROP, DropIssue(issue, confirm=True))

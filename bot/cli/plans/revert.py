@@ -41,7 +41,7 @@ def revert_command(environment: Mapping[str, str], item: str, *, yes: bool) -> i
     count as dropped. The bot must be running.
     """
     if is_in_agent_run(environment):
-        raise UserMistake("only a person can revert merged work: propose it with `ecos ask`")
+        raise UserMistake("only a person can revert merged work.\n  Propose it: `ecos ask`")
     preview = call_as_operator(
         environment, LIST_REVERT, ListRevert(complete_item(strip_punctuation(item), environment))
     )

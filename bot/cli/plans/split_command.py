@@ -175,10 +175,10 @@ def _require_only_sentence(words: Sequence[str], agent: str, option: str) -> Non
     if agent:
         raise UserMistake(
             f"Nothing was written: --agent chooses who plans, and with {option} nobody does. "
-            "Leave out --agent: `ecos up` or `ecos run` has the work done"
+            "Leave out --agent.\n  Have the work done afterwards: `ecos up`, or `ecos run`"
         )
     if words[1:] or not is_sentence_argument(words[0]):
-        advice = ". To give an agent an issue that exists, use `ecos run ITEM`" if option == "--no-plan" else ""
+        advice = ".\n  Give an agent an issue that exists: `ecos run ITEM`" if option == "--no-plan" else ""
         raise UserMistake(f"Nothing was written: {option} needs one sentence of several words, all in quotes{advice}")
 
 

@@ -160,7 +160,9 @@ def _agree_on_repositories(
             for sentence in _describe_preview(preview, will_ask=has_terminal() and not yes):
                 print_safe_text(sentence, err=True)
             if options.every:
-                print_safe_text(f"ecos then repeats this each {options.every}, until `ecos orders --end`.", err=True)
+                print_safe_text(
+                    f"ecos then repeats this each {options.every}.\n  End it: `ecos orders --end`", err=True
+                )
             if not (preview.is_plan or wants_json()):
                 request = PreflightRequest(test_bases=has_terminal() and not yes, repository=preview.repositories[0])
                 run_preflight(environment, request, "Nothing was written.")

@@ -41,7 +41,7 @@ def describe_plans_awaiting_person(ledger: LedgerView, report: BotReport) -> Ite
         if position and finder.find_step(plan).mover is Mover.PERSON:
             stage = describe_position(plan, position, audience, audience.language)
             name = str(get_issue_ref(ledger.state, plan))
-            yield f"Your turn in {name}: {_label_headline(stage)}. {quote_command('plan', name)} says what to do."
+            yield f"Your turn in {name}: {_label_headline(stage)}.\n  What to do: {quote_command('plan', name)}"
 
 
 def _label_headline(stage: StageDescription) -> str:

@@ -40,7 +40,7 @@ def show_status_since(
     audience = replace(ledger.build_audience(), now=now)
     root = None if item is None else ledger.resolve_item(item)
     if root is not None and not is_plan(root, audience.work):
-        raise UserMistake(f"{item} is no plan that ecos knows: {quote_command('status')} lists the plans")
+        raise UserMistake(f"{item} is no plan that ecos knows.\n  List the plans: {quote_command('status')}")
     find_step = StepFinder(audience, read_live_facts(report)).find_step
     period = build_period_status(start, audience, find_step if report is not None else lambda _: None, root)
     staleness = find_staleness(report, state)

@@ -60,9 +60,9 @@ def why_command(environment: Mapping[str, str], subject: str) -> None:
         if cause is None:
             raise UserMistake(
                 f"the log holds no delivery, action, draft or cause {subject!r}. "
-                "A delivery's GUID is shown in the App's settings on GitHub, under Advanced; an action's id where "
-                "`ecos why` tells its delivery, and while it is to be done in `ecos status ITEM --all`; an item is "
-                "written as REPO#12."
+                "Write an item as REPO#12. A delivery's GUID is in the App's settings on GitHub, under Advanced.\n"
+                "  Ids of a delivery's actions: `ecos why GUID`\n"
+                "  Ids of pending actions: `ecos status ITEM --all`"
             )
         events = read_cause_events(cause, ledger.history)
         show_result([_build_event_json(event) for event in events], _explain_cause(cause, events, ledger))

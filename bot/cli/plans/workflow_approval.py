@@ -36,7 +36,8 @@ def approve_workflows_or_draft(
         return approve_draft(environment, words, together)
     if workflows is None or words or together is not None:
         raise UserMistake(
-            "nothing was approved: write `ecos approve [DRAFT]` or `ecos approve --workflows PLAN [--yes]`"
+            "nothing was approved.\n  Approve a draft: `ecos approve [DRAFT]`\n"
+            "  Approve workflows: `ecos approve --workflows PLAN [--yes]`"
         )
     return _approve_workflows(environment, workflows, is_confirmed=yes)
 
@@ -50,7 +51,7 @@ def _approve_workflows(environment: Mapping[str, str], plan: str, *, is_confirme
     diffs = call_as_operator(environment, LIST_WORKFLOWS, ListWorkflowDiffs(plan))
     if not diffs:
         raise UserMistake(
-            f"no change of a workflow or local action waits in {plan}: `ecos plan '{plan}'` shows where its work is"
+            f"no change of a workflow or local action waits in {plan}.\n  See where its work is: `ecos plan '{plan}'`"
         )
     for diff in diffs:
         print_safe_text(f"The proposed change for {', '.join(diff.issues)}:\n\n{diff.agent_diff}\n")

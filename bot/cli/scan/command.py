@@ -198,7 +198,7 @@ def _list_caveats(data: ScanSummary, session: ScanSession) -> list[str]:
     if not session.github.token_source and session.failure is None:
         notes.append("Without a token, only public repositories were read, and GitHub allows 60 requests an hour.")
     if parked_count := data["counts"]["parked"]:
-        notes.append(f"{format_count(parked_count, 'event')} could not be handled: `ecos parked` lists them.")
+        notes.append(f"{format_count(parked_count, 'event')} could not be handled.\n  List them: `ecos parked`")
     if not session.repos and data["partial"]:
         notes.append("Only these issues and their related items were read, so the data folder is partial.")
     return notes + session.describe_blocked() + _describe_gaps(data["plan_file_gaps"])

@@ -169,5 +169,5 @@ def _open_scan_ledger(folder: Path) -> Ledger:
 def _build_app_folder_error(folder: Path) -> Misconfigured:
     return Misconfigured(
         f"{folder} is the data folder of an App or of `ecos serve`: "
-        "name another folder in ECOS_DATA_DIR, or ask `ecos status`"
+        "name another folder in ECOS_DATA_DIR.\n  See its plans: `ecos status`"
     )

@@ -95,8 +95,8 @@ class ScanSession:
             return selected
         if all(repository.read_only for repository in listed):
             raise UserMistake(
-                f"No repository of {owner} is selected, and the token may push to none: "
-                f"`ecos scan {owner}/REPO` reads one without writing"
+                f"No repository of {owner} is selected, and the token may push to none.\n"
+                f"  Read one without writing: `ecos scan {owner}/REPO`"
             )
         raise UserMistake(
             f"No repository of {owner} is selected: check the names and topics, "

@@ -41,7 +41,7 @@ def show_running_dashboard(environment: Mapping[str, str], *, in_browser: bool) 
         address = get_dashboard_address_path(folder).read_text("utf-8").strip()
     except FileNotFoundError:
         raise UserMistake(
-            f"ecos is already running in {folder}, but not from `ecos up`: stop it, and run `ecos up` again"
+            f"ecos is already running in {folder}, but not from `ecos up`. Stop it.\n  Then: `ecos up`"
         ) from None
     if not address.startswith(("http://", "https://")):  # Windows would start a program.
         raise Misconfigured(

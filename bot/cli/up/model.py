@@ -22,7 +22,7 @@ NO_MODEL = "none"
 EXAMPLE_MODEL_LINE = "http://localhost:4000/v1 my-model GATEWAY_KEY"
 TIMEOUT_SECONDS = 10
 _API_VERSION_PATTERN = re.compile(r"/v\d+\w*(?:/openai)?$")
-_CHANGE_MODEL_HINT = "`ecos up --model 'ADDRESS NAME VARIABLE'`"
+_CHANGE_MODEL_HINT = ".\n  Change the model: `ecos up --model 'ADDRESS NAME VARIABLE'`"
 
 
 def parse_model_choice(answer: str, environment: Mapping[str, str]) -> dict[str, str]:
@@ -81,7 +81,7 @@ def decide_code_access(model: Mapping[str, str], environment: Mapping[str, str])
 
 
 async def find_model_fault(model: ModelSettings, environment: Mapping[str, str]) -> str | None:
-    """Return a line that says what is wrong with the model's key or address and how to fix it, or None.
+    """Return a message that says what is wrong with the model's key or address and how to fix it, or None.
 
     It asks a gateway for its list of models, which costs nothing.
     """
@@ -93,21 +93,21 @@ async def find_model_fault(model: ModelSettings, environment: Mapping[str, str])
     headers = {"authorization": f"Bearer {model.key}"} if model.key else {}
     address_hint = key_hint = _CHANGE_MODEL_HINT
     if is_in_sandbox(environment):
-        address_hint = "ECOS_LLM_BASE_URL before you start the sandbox"
-        key_hint = f"{KEY_VARIABLE} before you start the sandbox"
+        address_hint = " with ECOS_LLM_BASE_URL before you start the sandbox."
+        key_hint = f" with {KEY_VARIABLE} before you start the sandbox."
     try:
         async with create_client(address, timeout=TIMEOUT_SECONDS) as client:
             response = await client.get(f"{address}/models", headers=headers)
     except (ConnectionBlocked, Misconfigured) as blocked:
         return f"The model at {address} cannot be reached: {blocked}."
     except httpx2.HTTPError, httpx2.InvalidURL, UnicodeError:
-        return f"The model does not answer at {address}: start it, or correct the address with {address_hint}."
+        return f"The model does not answer at {address}: start it, or correct the address{address_hint}"
     if response.status_code in (401, 403) and not model.list_secrets():
-        return f"The model at {address} needs a key: name its variable with {key_hint}."
+        return f"The model at {address} needs a key: name its variable{key_hint}"
     if response.status_code in (401, 403):
-        return f"The model at {address} refuses the key: correct it, or name its variable with {key_hint}."
+        return f"The model at {address} refuses the key: correct it, or name its variable{key_hint}"
     is_page = response.headers.get("content-type", "").startswith("text/html")
     # Some servers answer questions, and have no list. Their address is in doubt only if it has an unusual end.
     if (response.status_code == 404 or is_page) and not _API_VERSION_PATTERN.search(address):
-        return f"{address} lists no models, so it may be wrong. Most end in /v1: correct it with {address_hint}."
+        return f"{address} lists no models, so it may be wrong. Most end in /v1: correct it{address_hint}"
     return None

@@ -231,7 +231,7 @@ def _describe_turn(viewer: Viewer, item: IssueId) -> tuple[TurnDescription | Non
         commands=[] if turn.cause in _CAUSES_WITH_OWN_CONTROL else list_command_lines(words),
         controls=[*iter_turn_controls(turn, viewer)],
     )
-    return description | {"words": fit_on_one_line(words)}, advice
+    return description | {"words": fit_on_one_line(str(words))}, advice
 
 
 async def _show_text_to_approve(viewer: Viewer, request: Request) -> ApprovalPage:

@@ -56,7 +56,7 @@ def invitation(stage: DemoRun) -> str:
         "   An agent has split one sentence into three issues, in three repositories.\n"
         "2. Answer an agent's question. When all three are ready, press Review the pull requests.\n"
         "3. One is worth a look. Click the number of line 3 in limits.py; send feedback.\n"
-        "4. When the agent has fixed it, press Merge. ecos also moves Gateway's pin.\n"
+        "4. When the agent has fixed it, press Merge. ecos also updates Gateway's pin.\n"
     )
     batch = (
         "- Change all 22 repositories. Then approve, review and merge on the dashboard:\n"
@@ -66,7 +66,8 @@ def invitation(stage: DemoRun) -> str:
         f"{path if stage.git else NO_GIT}\n"
         "More to try, with the commands in another terminal:\n"
         f"{batch if stage.git else ''}"
-        f"- Comment /ecos ready or /ecos help on WAZAA#29: {url}/{PLAN.name}\n"
+        f"- Ask in a comment on WAZAA#29 what can start: {url}/{PLAN.name}\n"
+        "    /ecos ready\n"
         "- Close the master issue FLUENCE#20, and ecos proposes an update in WAZAA#29.\n"
         "- Draft which work realises the theory in WAZAA#29:\n"
         f"    {ecos} docs --link-theory --issue {shell_quote('WAZAA#29')}\n"

@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 from functools import partial
 
-from bot.basics.errors import START_ADVICE
 from bot.basics.record import Record
 from bot.basics.vocabulary import Duration, Instant
 from bot.github.limits import LimitScope, describe_limit_wait
@@ -81,7 +80,7 @@ def _explain_wait(group: InstallationBacklog, state: State, history: HistoryRead
     if state.is_suspended(group.home) and group.home is not None:
         return f"{state.installations[group.home].login} is suspended on GitHub"
     if report == STOPPED_BOT_REPORT:
-        return f"ecos does not answer: {START_ADVICE}"
+        return "ecos does not answer: start it with `ecos up`, or on a server with `ecos serve`"
     report = report or {}
     if report.get("polling", {}).get("unreachable"):
         return OFFLINE_REASON

@@ -141,7 +141,7 @@ def test_receive_without_dry_run_fails_when_no_bot_is_running(ecos: Ecos, payloa
     told = ecos(*words, ECOS_WEBHOOK_SECRET="a secret")
 
     assert told.code == 1
-    assert "start it with `ecos serve`" in told.err
+    assert "Start it: `ecos serve`" in told.err
 
 
 @pytest.mark.parametrize(("name", "wrong"), [("ECOS_GITHUB_API_URL", "http://[x"), ("ECOS_APP_ID", "9" * 5_000)])

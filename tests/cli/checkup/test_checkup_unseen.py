@@ -66,7 +66,7 @@ def test_doctor_does_not_pass_checks_that_need_unreadable_ledger_or_settings(
 ) -> None:
     place(folder).write_text("neither a ledger nor settings " * 200)
 
-    assert not passed(ecos("doctor", "--all", **NO_CREW).out) & {"policy", "crews, budget"}
+    assert not passed(ecos("doctor", "--all", **NO_CREW).out) & {"ecosystem.yml", "crews, budget"}
 
 
 @pytest.mark.parametrize(("free", "status"), [(9, "wrong"), (499, "warn"), (500, "ok")])

@@ -36,5 +36,5 @@ def test_plan_command_prints_pull_request_review_after_merge_order(ecos, monkeyp
         f"  {harness.issue} A part\n"
         "    Verdict: not checked (see above)\n"
         "    Criterion: A part\n\n"
-        f"Next: review the work.\nMerge: `ecos merge '{harness.plan}'`\n"
+        f"Next: review the work.\n  Merge: `ecos merge '{harness.plan}'`\n"
     )

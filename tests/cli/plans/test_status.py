@@ -116,7 +116,7 @@ def test_overview_says_which_plan_is_ready_for_review(show_on_terminal):
 
     shown = show_on_terminal(night)
     assert f"Your turn in gerivdb/{night.plan}: 1 of 1 ready for review." in shown
-    assert f"plan 'gerivdb/{night.plan}'` says what to do." in shown
+    assert f" plan 'gerivdb/{night.plan}'`" in shown
 
 
 def test_overview_shows_pending_writes_only_if_they_are_held_up(show_on_terminal, monkeypatch):

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import shutil
 import subprocess
 from collections.abc import Iterator
@@ -57,8 +58,9 @@ def git(*arguments: str) -> str:
 
 
 def expect_error_line(output: Output, code: int = 1) -> str:
-    """Assert that a command exited with ``code`` and printed nothing but one line on stderr. Return that line."""
-    assert (output.code, output.out, output.err.count("\n")) == (code, "", 1), output
+    """Assert that a command exited with ``code`` and printed nothing but one line on stderr, with any commands."""
+    assert (output.code, output.out) == (code, ""), output
+    assert re.fullmatch(r".+\n(  .*: `ecos .*`\n)*", output.err), output
     return output.err
 
 

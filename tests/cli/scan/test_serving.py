@@ -270,7 +270,7 @@ async def test_scan_in_another_folder_lists_pending_proposals_of_the_installatio
     assert "proposal" in await list_rules()
     assert "proposal" not in await list_rules(ECOS_DATA_DIR="other")
     refused = await asyncio.to_thread(run, "track", "api#1")
-    assert f"no bot runs in {installation}: start it with `ecos up`" in refused.err
+    assert f"no bot runs in {installation}.\n  Start it: `ecos up`" in refused.err
 
 
 @pytest.mark.long

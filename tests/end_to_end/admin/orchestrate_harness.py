@@ -91,10 +91,11 @@ async def run_orchestrate(life: LiveSandbox, words: str, *, fresh: bool = False)
 
 
 def get_refusal_line(capsys: pytest.CaptureFixture[str], given: Mapping[str, str], words: str) -> str:
-    """Run a command that must fail without creating or deleting a file, and return its single line of error output."""
+    """Run a command that must fail without creating or deleting a file, and return its error with any commands."""
     home = Path(given["ECOS_DATA_DIR"]).parent
     before = sorted(home.rglob("*"))
     assert main(words.split(), given) in (1, 2)
     out, err = capsys.readouterr()
-    assert (out, err.count("\n"), sorted(home.rglob("*"))) == ("", 1, before)
+    assert (out, sorted(home.rglob("*"))) == ("", before)
+    assert re.fullmatch(r".+\n(  .*: `ecos .*`\n)*", err)
     return err

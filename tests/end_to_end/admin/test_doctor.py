@@ -74,7 +74,7 @@ async def test_doctor_checks_settings_and_the_ledger_without_a_running_bot(
     assert (code, err) == (1, "")
     assert "wrong  ECOS_PORT: is 'http': give a whole number from 0 to 65535" in out
     assert "wrong  ECOS_PRIVATE_KEY: is no private key in PEM" in out
-    assert "wrong  ledger: ECOS_DATA_DIR: no database in " in fresh
+    assert "wrong  database: ECOS_DATA_DIR: no database in " in fresh
     assert "ok     log: 3 entries, all intact" in out
     assert "warn   parked: 1 event could not be handled" in out
     assert "none missing" not in out

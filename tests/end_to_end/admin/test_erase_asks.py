@@ -131,7 +131,7 @@ async def test_erase_without_a_running_bot_fails_before_prompting(tmp_path: Path
         code, _, err = await ecos(life.environment, "erase", "WAZAA#29")
 
     assert code == 1
-    assert "start it with `ecos serve`" in err
+    assert "Start it: `ecos serve`" in err
 
 
 @pytest.mark.long

@@ -237,7 +237,7 @@ def test_orchestrate_usage_errors_print_one_line_and_create_no_files(
         folder.create_group(data, ["a"], None)
         assert "has --state-sync distributed" in said(f"--etcd {url}")
         for words in ("serve", "group status"):
-            assert "start it with `ecos orchestrate`" in get_refusal_line(capsys, given, words)
+            assert "Start it: `ecos orchestrate`" in get_refusal_line(capsys, given, words)
         assert "members/NAME" in get_refusal_line(capsys, given, "events --group g")
         with folder.lock_data_folder(data):
             assert "already runs" in said("")

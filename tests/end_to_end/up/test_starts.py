@@ -25,7 +25,8 @@ async def test_first_ecos_up_asks_four_questions_and_opens_a_tested_pull_request
     async with laptop.up(answers=["", "", model, ""], GATEWAY=KEY) as up:
         await up.says("noor/core passes on main")
         await up.says("opened noor/core#")
-        assert "correct it with `ecos up --model" in await up.says("lists no models")
+        await up.says("lists no models")
+        await up.says("Change the model: `ecos up --model")
 
     before_choice = up.output.partition("Which agent")[0]
     assert "noor/core#1  Fix the frost warning" in before_choice
@@ -118,7 +119,8 @@ async def test_ecos_up_reports_each_setup_error_in_one_line_with_a_remedy(laptop
         address = f"http://127.0.0.1:{closed.getsockname()[1]}/v1"
         async with laptop.up("--model", f"{address} house") as up:
             remedy = await up.says(f"The model does not answer at {address}: ")
-    assert remedy.startswith("start it, or correct the address with `ecos up --model")
+            await up.says("Change the model: `ecos up --model")
+    assert remedy.startswith("start it, or correct the address")
 
 
 @pytest.mark.long

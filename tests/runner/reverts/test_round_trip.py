@@ -78,7 +78,7 @@ async def test_terminal_restores_both_trees_and_the_pin_but_keeps_an_unrelated_c
         assert not merge_list.warnings
         await merged.finish_merge()
         await check_work_is_gone(merged)
-        assert f"run `ecos revert '{REVERT_PLAN}'`" in await merged.plan.run_command("revert", PLAN, "--yes")
+        assert f": `ecos revert '{REVERT_PLAN}'`" in await merged.plan.run_command("revert", PLAN, "--yes")
 
 
 @pytest.mark.parametrize("language", ["en", pytest.param("fr", marks=pytest.mark.long)])

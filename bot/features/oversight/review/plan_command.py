@@ -30,7 +30,7 @@ from bot.features.pulls.merging.findings.listing import (
     list_warnings,
 )
 from bot.features.pulls.merging.findings.repeated_failures import drop_repeated_failures, is_told_by_finding
-from bot.features.pulls.merging.findings.warnings import word_warnings
+from bot.features.pulls.merging.findings.warnings import is_shown_in_review
 from bot.features.pulls.merging.pins.pin_test_install_texts import list_pin_repos
 from bot.features.pulls.merging.predicting.listing import may_merge
 from bot.features.pulls.merging.predicting.prediction import fetch_thorough_prediction, predict_from_state
@@ -233,7 +233,7 @@ def _render_merge_sequence(message: PlanShown, audience: Audience, *, has_review
     # The terminal prints the warnings with the rest of the review.
     warnings = _list_warnings(message.item, prediction, audience) if audience.where else []
     if has_review:
-        warnings = [warning for warning in warnings if not _is_shown_in_review(warning, message.item, audience)]
+        warnings = [warning for warning in warnings if not is_shown_in_review(warning, message.item, audience)]
     condition = describe_merge_condition({step.item for step in sequence.free}, prediction, audience.language)
     may_know_less = audience.state.policy.merge and free_lines and not prediction.asked_github
     parts = (
@@ -274,11 +274,6 @@ def _list_warnings(item: IssueId, prediction: MergePrediction, audience: Audienc
     scope = foresee_scope(item, prediction, audience, outlook.comment_findings if outlook else ())
     warnings = drop_repeated_omissions(list_warnings(scope, audience), prediction.left_out, audience)
     return drop_repeated_failures(warnings, prediction.halted, audience)
-
-
-def _is_shown_in_review(warning: Finding, plan: IssueId, audience: Audience) -> bool:
-    (worded,) = word_warnings([warning], audience, audience.language)
-    return worded.is_reason_in_review_of(plan)
 
 
 def _list_pin_rows(listed: Sequence[IssueId], audience: Audience) -> list[str]:

@@ -20,6 +20,7 @@ from bot.features.pulls.merging.findings.shown import (
     list_warning_keys,
     render_warning_mark,
 )
+from bot.features.pulls.merging.findings.warnings import is_shown_in_review
 from bot.features.pulls.merging.guards.outages import is_landing_overdue
 from bot.features.pulls.merging.harms import is_visible
 from bot.features.pulls.merging.observed.observed_findings import ObservedFinding
@@ -53,6 +54,7 @@ from bot.features.pulls.merging.texts import (
     lay_out_stage,
 )
 from bot.features.pulls.merging.thread_lists import render_details_once, render_titled_list
+from bot.findings.finding import Finding
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.mention import render_mention
 from bot.orchestrator.say.wording import MAX_LIST_ROWS, render_item_names
@@ -62,7 +64,7 @@ from bot.state.feature_tables.merges import (
     MergeStage,
     RequestedPull,
 )
-from bot.text.advice import nest_lines, split_advice
+from bot.text.advice import get_advice, get_fact, nest_lines
 from bot.text.equal_diffs import group_equal
 from bot.text.templates import Markdown
 
@@ -260,9 +262,9 @@ def _render_stop(requested: RequestedPull, audience: Audience) -> str:
 
 def _lay_out_stop(requested: RequestedPull, audience: Audience) -> tuple[str, Markdown]:
     """Return the facts of a stop, and its lines of advice."""
-    facts, advice = split_advice(lay_out_stage(requested, audience, audience.language))
+    stage = lay_out_stage(requested, audience, audience.language)
     side_effects = name_unshown_side_effects(requested, PinReader(audience, audience.language))
-    return f"{facts} {side_effects}".rstrip(), advice
+    return f"{get_fact(stage)} {side_effects}".rstrip(), get_advice(stage)
 
 
 def foresee_halts(pulls: Iterable[RequestedPull], halted: Iterable[HaltedPull]) -> tuple[RequestedPull, ...]:
@@ -275,12 +277,17 @@ def foresee_halts(pulls: Iterable[RequestedPull], halted: Iterable[HaltedPull]) 
 
 
 def render_merge_list(
-    title: str, merge: MergeAccepted | MergeUnconfirmed, audience: Audience, *, review_of: IssueId | None = None
+    title: str,
+    merge: MergeAccepted | MergeUnconfirmed,
+    audience: Audience,
+    *,
+    review_of: IssueId | None = None,
+    review_text: str = "",
 ) -> str:
     """Render what a merge takes and leaves out, and its warnings. The text ends with a blank line.
 
     The review of a plan leaves out no warning, since a first ``/ecos merge`` goes ahead despite each that it marks
-    as shown.
+    as shown. Only a verdict that ``review_text`` has above this list is not repeated.
     """
     say = TEXTS[audience.language]
     visible = [requested for requested in merge.pulls if audience.can_see_item(requested.pull)]
@@ -304,6 +311,8 @@ def render_merge_list(
     warnings = list_warnings(MergeScope(visible, merge.caveats), audience)
     shown_warnings = drop_repeated_omissions(warnings, merge.left_out, audience)
     shown_warnings = drop_repeated_failures(shown_warnings, [row for row in visible if row.has_stopped], audience)
+    if review_of and review_text:
+        shown_warnings = [row for row in shown_warnings if not _is_told_above(row, review_of, review_text, audience)]
     in_full = review_of is not None
     names_checks = any(requested.unawaited for requested in taken)
     blocks = (
@@ -315,6 +324,12 @@ def render_merge_list(
         render_warning_mark(list_warning_keys(visible, warnings, audience) | _list_shown_check_keys(visible)),
     )
     return "".join(f"{block.strip()}\n\n" for block in blocks if block)
+
+
+def _is_told_above(warning: Finding, plan: IssueId, review_text: str, audience: Audience) -> bool:
+    # A section that is too long only counts its last issues.
+    is_named = warning.issue is None or audience.render_item_link(warning.issue) in review_text
+    return is_named and is_shown_in_review(warning, plan, audience)
 
 
 def _list_shown_check_keys(pulls: Sequence[RequestedPull]) -> set[str]:

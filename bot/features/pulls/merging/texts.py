@@ -48,7 +48,7 @@ from bot.state.feature_tables.repair_causes import find_issue_for_repair
 from bot.state.feature_tables.repairs import is_agent_pull
 from bot.state.views import get_issue_ref
 from bot.system.terminal import shell_quote
-from bot.text.advice import join_lines, split_advice
+from bot.text.advice import fit_on_one_line, get_advice, get_fact
 from bot.text.templates import Markdown, MessageTemplates
 from bot.work.repairs import is_by_script
 
@@ -208,8 +208,7 @@ def _explain_missing_runner(requested: RequestedPull, audience: Audience, langua
 
 def combine_waits(first: Markdown, second: Markdown, language: Language) -> Markdown:
     """Say the facts of both waits, and then the advice of both."""
-    first_facts, first_advice = split_advice(first)
-    return TEXTS[language].two_waits(first=first_facts, second=second) + first_advice
+    return TEXTS[language].two_waits(first=get_fact(first), second=second) + get_advice(first)
 
 
 def lay_out_harm(pull: IssueId, audience: Audience, language: Language) -> Markdown | None:
@@ -314,8 +313,7 @@ def _explain_merge_on_github(
     wait = say.awaits_pins()
     if note.items or note.cause is not MergeCause.TURN:
         wait = lay_out_note(replace(note, github_only=None), pull, audience, language, item)
-    facts, advice = split_advice(wait)
-    return say.merge_on_github_later(reason=str(note.github_only), wait=facts) + advice
+    return say.merge_on_github_later(reason=str(note.github_only), wait=get_fact(wait)) + get_advice(wait)
 
 
 def _find_pull_to_fix(note: MergeNote, pull: IssueId) -> IssueId:
@@ -397,17 +395,17 @@ def lay_out_halt(halted: HaltedPull, item: IssueId, audience: Audience, language
 def describe_stage(
     requested: RequestedPull, audience: Audience, language: Language, command: str = PLAN_COMMAND
 ) -> Markdown:
-    return join_lines(lay_out_stage(requested, audience, language, command))
+    return fit_on_one_line(lay_out_stage(requested, audience, language, command))
 
 
 def describe_harm(pull: IssueId, audience: Audience, language: Language) -> Markdown | None:
     lines = lay_out_harm(pull, audience, language)
-    return join_lines(lines) if lines else None
+    return fit_on_one_line(lines) if lines else None
 
 
 def explain_omission(row: LeftOut, audience: Audience, language: Language, command: str) -> Markdown:
-    return join_lines(lay_out_omission(row, audience, language, command))
+    return fit_on_one_line(lay_out_omission(row, audience, language, command))
 
 
 def explain_halt(halted: HaltedPull, item: IssueId, audience: Audience, language: Language) -> Markdown:
-    return join_lines(lay_out_halt(halted, item, audience, language))
+    return fit_on_one_line(lay_out_halt(halted, item, audience, language))

@@ -97,7 +97,7 @@ def test_title_does_not_grow_and_the_printed_command_names_the_newest_revert():
         }
         assert is_done(issue, harness.state) == title.startswith("Reapply")
         if title.startswith("Revert"):
-            assert f"To restore the work, run `ecos revert 'gerivdb/{item}'`." in read_refusal(harness, THIRD)
+            assert f": `ecos revert 'gerivdb/{item}'`" in read_refusal(harness, THIRD)
 
 
 @pytest.mark.guard
@@ -106,7 +106,7 @@ def test_revert_of_reverted_work_changes_nothing_and_says_what_restores_it():
     revert = harness.revert_and_merge(THIRD)
     titles = harness.list_revert_titles()
 
-    assert f"comment `/ecos revert gerivdb/{revert}`." in harness.tell("/ecos revert --yes", THIRD)
+    assert f": `/ecos revert gerivdb/{revert}`" in harness.tell("/ecos revert --yes", THIRD)
     page = Visitor(harness, "anna").html(f"/revert/gerivdb/{THIRD.replace('#', '/')}")
     assert f'href="/revert/gerivdb/{revert.replace("#", "/")}"' in page
     assert "/actions/revert" not in page
@@ -150,5 +150,5 @@ def test_revert_of_a_reverted_plan_or_issue_changes_nothing(kind):
     revert = harness.revert_and_merge(item)
     titles = harness.list_revert_titles()
 
-    assert f"comment `/ecos revert gerivdb/{revert}`." in harness.tell("/ecos revert --yes", item)
+    assert f": `/ecos revert gerivdb/{revert}`" in harness.tell("/ecos revert --yes", item)
     assert harness.list_revert_titles() == titles

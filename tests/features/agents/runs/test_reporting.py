@@ -6,11 +6,12 @@ from typing import Any
 
 import pytest
 
-from bot.basics.vocabulary import DAY, Instant
+from bot.basics.vocabulary import DAY, Instant, Language
 from bot.cli.admin.footprint import CreatedObjectTracker
 from bot.cli.agents.performance import _render_report
 from bot.cli.client.ledger import LedgerView
 from bot.cli.plans.why import _explain_item
+from bot.features.agents.runs.comment.feature import TEXTS
 from bot.features.oversight.performance.report import RUNNER_METRICS, MetricValues, build_performance_report
 from bot.features.oversight.performance.samples import SampleCollector
 from bot.github.writes.marker import strip_marker
@@ -294,3 +295,16 @@ def test_cost_reported_late_is_included_in_the_runner_metrics() -> None:
     harness.wait(15 * MINUTE)
     harness.end(job, AgentAttemptEnding.STOPPED, dollars=3)
     assert compute_runner_metrics(harness)["cost"] == 3
+
+
+@pytest.mark.parametrize("language", Language)
+@pytest.mark.parametrize("cause", [{"need": "stopped"}, {"lacks_bubblewrap": True}, {"waiting_repository": "acme/api"}])
+def test_each_command_of_the_run_comment_has_a_labelled_line(language: Language, cause: dict[str, object]) -> None:
+    unset = "earlier pull need is_script is_revert waiting_repository program local_file missing_base sibling"
+    values = dict.fromkeys((*unset.split(), "hidden_program", "lacks_bubblewrap", "is_pull"), "")
+
+    text = TEXTS[language].run(rows=[], running=True, **values | cause)
+
+    lines = [line for line in str(text).removesuffix("</sub>").splitlines() if re.search("`/?ecos ", line)]
+    assert len(lines) == 3
+    assert all(re.fullmatch(r"[^.`]+: `[^`]+`", line) for line in lines), lines

@@ -60,8 +60,9 @@ def test_roll_up_follows_a_plan_from_the_work_to_its_closing():
 
     review = harness.read_opening()
     parts = ("1 issue is worth", DOUBTFUL.title, "test_vat", f"/ecos drop {harness.issues[1]}", f"> {FINDING.text}")
-    places = [review.index(part) for part in (*parts, "> Ask", CALM.title, "What the merge will do", "Warnings")]
+    places = [review.index(part) for part in (*parts, "> Ask", CALM.title, "What the merge will do")]
     assert places == sorted(places)
+    assert "worth a look" not in review[places[-1] :]
     assert not any(live in review for live in ("@rita", "<img", "> /ecos"))
     assert "test_vat" in harness.say(f"/ecos plan {harness.pulls[WEB]}")
 

@@ -17,6 +17,7 @@ from bot.features.agents.reverts.tools.arguments import (
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.state.views import get_issue_ref
+from bot.text.advice import indent_commands
 
 
 async def list_revert(caller: Caller, params: ListRevert) -> RevertPreview:
@@ -55,7 +56,9 @@ async def _fetch_list(caller: Caller, name: str) -> RevertList:
     item = caller.resolve_item(name)
     listed = await fetch_revert_list(item, state, caller.ports.github.send, state.repositories.__contains__)
     if listed.refusal:
-        raise UserMistake(" ".join(describe_effects(listed, _build_audience(caller), Language.ENGLISH)))
+        raise UserMistake(
+            indent_commands("\n".join(describe_effects(listed, _build_audience(caller), Language.ENGLISH)))
+        )
     return listed
 
 

@@ -21,6 +21,7 @@ from bot.state.feature_tables.repair_causes import list_repair_causes
 from bot.state.feature_tables.shared_runs import has_state
 from bot.state.model import State
 from bot.state.views import get_issue_ref
+from bot.text.advice import indent_commands
 
 _MESSAGES_BY_STAGE = {
     "closing": "ecos has yet to close {issue} or some of its work.\n  Why: `ecos why '{issue}'`",
@@ -45,7 +46,7 @@ async def drop_issue(calls: Calls, caller: Caller, request: types.DropIssue) -> 
     audience = _build_audience(caller)
     sentences = tuple(map(str, describe_effects(effects, audience, Language.ENGLISH)))
     if effects.refusal not in (None, DropRefusal.DROPPED):
-        raise UserMistake(sentences[0])
+        raise UserMistake(indent_commands(sentences[0]))
     if request.confirm and not effects.refusal:
         await calls.submit_and_await_decision(DropCalled(issue, DASHBOARD_OPERATOR, effects))
 

@@ -212,10 +212,11 @@ def _render_review(plan: IssueId, outlook: PlanOutlook, step: NextStep, audience
         offers_merge=is_on and is_merge_next,
         step="" if is_merge_next else _render_own_step(step, audience),
     )
-    yield from render_sections(review, audience)
+    sections = join_blocks(render_sections(review, audience))
+    yield sections
     merge = MergeAccepted(pulls, prediction.left_out, observed)
     listed = render_merge_list(
-        MERGE_TEXTS[audience.language].foreseen(without_ci=False), merge, audience, review_of=plan
+        MERGE_TEXTS[audience.language].foreseen(without_ci=False), merge, audience, review_of=plan, review_text=sections
     )
     yield listed if len(listed) <= MAX_MERGE_LIST_CHARS else say.long_list()
     with_old_pins = [requested.pull for requested in pulls if requested.pins]

@@ -12,7 +12,7 @@ from bot.findings.finding import Finding
 from bot.findings.markdown import render_details
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import MAX_LIST_ROWS
-from bot.text.advice import nest_lines, split_advice
+from bot.text.advice import get_advice, get_fact, nest_lines
 from bot.text.escape import quote_as_code
 from bot.text.plain import truncate_line
 from bot.text.templates import Markdown
@@ -48,8 +48,8 @@ def _shorten_for_review(warning: WordedWarning, plan: IssueId) -> WordedWarning:
 
 
 def _render_warning(warning: WordedWarning, evidence_chars: int, audience: Audience) -> str:
-    facts, advice = split_advice(warning.lines)
-    return f"{facts}{_render_evidence(warning, evidence_chars, audience)}{nest_lines(advice)}"
+    evidence = _render_evidence(warning, evidence_chars, audience)
+    return f"{get_fact(warning.lines)}{evidence}{nest_lines(get_advice(warning.lines))}"
 
 
 def _render_evidence(warning: WordedWarning, length: int, audience: Audience) -> str:

@@ -20,7 +20,7 @@ from bot.record.comment import build_comment_anchor
 from bot.state.feature_tables.claims import find_closing_pull
 from bot.state.model import State
 from bot.state.views import get_issue_ref
-from bot.text.advice import join_lines
+from bot.text.advice import fit_on_one_line
 from bot.text.templates import Markdown
 from bot.work.repairs import has_revert_failed
 
@@ -44,7 +44,7 @@ class WordedWarning(Record):
 
     @property
     def words(self) -> str:
-        return str(join_lines(self.lines))
+        return str(fit_on_one_line(self.lines))
 
     def is_reason_in_review_of(self, plan: IssueId) -> bool:
         """Return whether the review of ``plan`` gives this as the reason for a verdict, or as its reviewer's result."""
@@ -86,6 +86,11 @@ def word_warnings(
         worded.append(row)
     # A commit that weakens the tests of a whole pull request is a finding about each of its issues.
     return [*dict.fromkeys(worded)]
+
+
+def is_shown_in_review(warning: Finding, plan: IssueId, audience: Audience) -> bool:
+    (worded,) = word_warnings([warning], audience, audience.language)
+    return worded.is_reason_in_review_of(plan)
 
 
 def _add_circumstances(words: str, warning: Finding, audience: Audience, language: Language) -> str:

@@ -12,7 +12,7 @@ from bot.state.feature_tables.shared_runs import list_pull_members
 from bot.state.feature_tables.uses import MANIFEST_SUMMARIES, list_unread_repositories, list_uses
 from bot.state.views import get_issue_ref
 from bot.state.visibility import may_readers_know
-from bot.text.advice import split_advice
+from bot.text.advice import get_advice, get_fact
 from bot.text.templates import Markdown, MessageTemplates
 from bot.work.outside_dependents import list_open_work
 
@@ -41,13 +41,12 @@ def describe_outside_dependents(
     )
     if not unread:
         return known_dependents
-    facts, advice = split_advice(known_dependents)
     with_unread = TEXTS[language].unread_manifests(
-        known_dependents=facts,
+        known_dependents=get_fact(known_dependents),
         names=[*map(audience.render_repo_name, unread[:MAX_NAMED_UNREAD_REPOS])],
         more=len(unread[MAX_NAMED_UNREAD_REPOS:]),
     )
-    return with_unread + advice
+    return with_unread + get_advice(known_dependents)
 
 
 def has_dependents_to_name(requested: RequestedPull, audience: Audience) -> bool:

@@ -21,7 +21,7 @@ from bot.state.feature_tables.landings import is_held_by_library_branch
 from bot.state.feature_tables.merges import RequestedPull, find_merge_request
 from bot.state.feature_tables.pull_tests import find_pin_obstacle, find_pin_stage, list_unmerged_libraries
 from bot.state.views import get_issue_ref
-from bot.text.advice import join_lines
+from bot.text.advice import fit_on_one_line
 from bot.text.templates import Markdown, MessageTemplates
 
 _TEXTS = MessageTemplates(__file__)
@@ -73,7 +73,7 @@ def _announce_fates(requested: RequestedPull, reader: PinReader) -> Iterator[Mar
 def describe_pin_stage(pull: IssueId, head: str, audience: Audience, language: Language) -> Markdown | None:
     """Return the lines of :func:`lay_out_pin_stage` as one paragraph."""
     lines = lay_out_pin_stage(pull, head, audience, language)
-    return join_lines(lines) if lines else None
+    return fit_on_one_line(lines) if lines else None
 
 
 def lay_out_pin_stage(

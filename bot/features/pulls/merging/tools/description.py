@@ -56,7 +56,7 @@ from bot.state.feature_tables.landings import LANDINGS, has_unread_landing, is_h
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, RequestedPull, drop_outdated_stop
 from bot.state.model import State
 from bot.state.views import get_issue_ref
-from bot.text.advice import join_lines, split_advice
+from bot.text.advice import fit_on_one_line, get_advice, get_fact
 from bot.text.markdown.strip import strip_markdown
 from bot.text.templates import Markdown
 from bot.work.merged_work import is_work_reverted
@@ -181,8 +181,9 @@ def _describe_request(request: MergeRequest, reader: PinReader, command: str) ->
         if not audience.can_see_item(requested.pull):
             continue
         current = drop_outdated_stop(requested, request, state)
-        facts, advice = split_advice(_explain_stage(current, audience, language, command))
-        note = Markdown(" ").join(filter(None, (facts, name_unshown_side_effects(current, reader)))) + advice
+        stage = _explain_stage(current, audience, language, command)
+        facts = (get_fact(stage), name_unshown_side_effects(current, reader))
+        note = Markdown(" ").join(filter(None, facts)) + get_advice(stage)
         row = replace(
             _make_row(requested, audience, requested.stage.value, note),
             has_repair_advice=not current.is_fixed and has_repair_advice(current.stage, current.note),
@@ -228,7 +229,7 @@ def _make_row(
         head=requested.head,
         base=requested.base,
         stage=stage,
-        note=str(join_lines(note)) if note else "",
+        note=str(fit_on_one_line(note)) if note else "",
         note_lines=tuple(str(note).split("\n")) if note else (),
         tester=requested.announced_test.profile,
         gap=" ".join(sorted(list_gap_keys(requested, audience))),
