@@ -11,7 +11,7 @@ from bot.features.pulls.merging.texts import TEXTS, explain_cycle, explain_halt,
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_sequence import MergeSequence, MergeStep, compute_merge_sequence_around, is_pull
 from bot.state.feature_tables.merges import MergeStage, find_merge_request
-from bot.text.advice import join_lines
+from bot.text.advice import fit_on_one_line
 from bot.text.templates import Markdown
 
 
@@ -76,4 +76,4 @@ def explain_stop(
 ) -> Markdown | None:
     """Say why ``pull`` will not merge, unless the list of its dependencies says it all."""
     cycle = list_pulls_in_cycle(pull, explained.sequence, audience)
-    return explained.remarks.get(pull) or (join_lines(explain_cycle(cycle, audience, language)) if cycle else None)
+    return explained.remarks.get(pull) or (fit_on_one_line(explain_cycle(cycle, audience, language)) if cycle else None)
