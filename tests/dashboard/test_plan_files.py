@@ -61,7 +61,7 @@ def test_new_installation_can_split_a_plan_file_from_the_home_page():
     harness = start(policy=replace(build_test_policy(), masters=(), language=Language("fr")))
     write(harness, VAULT, AWKWARD)
     operator = sign_in_with_key(harness)
-    assert "Découpez un fichier de plan" in operator.html("/")
+    assert "copier un fichier de plan" in operator.html("/")
     (row,) = operator.json("/")["plan_files"]["rows"]
     assert row["master"] is None
 

@@ -57,7 +57,10 @@ def test_reason_for_changed_tests_stands_once_whether_or_not_the_verdict_quotes_
 def test_what_passed_is_one_line_that_opens():
     page = read_review(play_morning([FEATURE]))
 
-    assert "✓ Tests passed: npm test npx tsc --noEmit model 2 of 2 criteria met, the reviewer has no" in page.unfolded
+    assert (
+        "✓ Tests passed: npm test npx tsc --noEmit written by AI 2 of 2 criteria met, the reviewer has no"
+        in page.unfolded
+    )
     for detail in ("no weakened test", "Without the option, nothing changes", "41 passed in 0.52s", "Long titles"):
         assert (detail in page.whole, detail in page.unfolded) == (True, False), detail
 
@@ -74,7 +77,7 @@ def test_one_mark_precedes_the_words_of_each_model():
     page = read_review(play_objection())
 
     for words in (OBJECTION.text, f"The agent: {SUMMARY}", DECISION):
-        assert f"model {normalize(words)}" in page.unfolded
+        assert f"written by AI {normalize(words)}" in page.unfolded
     assert [words for words in ("opinion", "Objection:", "model’s words") if words in page.whole] == []
     assert [page.unfolded.count(words) for words in ("not verified", "and objects")] == [1, 1]
 
@@ -83,7 +86,7 @@ def test_one_mark_precedes_the_words_of_each_model():
 def test_sound_plan_marks_the_models_verdict_and_has_one_name_for_its_merge():
     page = read_review(play_morning([FEATURE, MANUAL]))
 
-    assert "model A model (coder) compared" in page.unfolded
+    assert "written by AI A model (coder) compared" in page.unfolded
     assert page.whole.lower().count("nothing found") == 2
     assert "Merge in this order" not in page.whole
     assert "List the 2 changed files" in page.unfolded
