@@ -41,6 +41,6 @@ await takePicture(page, "remarks");
 assert.deepEqual(violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`), []);
 await findButton(page, "Send feedback (3)").dblclick();
 await page.getByText("Sent, waits for the repair").first().waitFor();
-await findButton(page, "Drop").click();
+await findButton(page, "discard its work").click();
 await page.getByText("will be closed as not planned").waitFor();
 await browser.close();

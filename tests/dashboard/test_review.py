@@ -114,7 +114,7 @@ def test_review_shows_criteria_agent_summary_tests_diff_and_manual_commits(capsy
     assert [list_paths(commit["diff"]) for commit in pull["other_commits"]] == [["by_hand.py"]]
     assert list_paths(pull["diff"]) == ["a.py", "by_hand.py"]
     shown = tom.html(path_of(harness))
-    assert "model The agent: I rounded" in PageText(shown).unfolded
+    assert "written by AI The agent: I rounded" in PageText(shown).unfolded
     assert "&lt;script&gt;" in shown
     assert MARKUP not in shown
     assert "\u202e" not in shown

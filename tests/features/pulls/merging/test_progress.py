@@ -122,7 +122,7 @@ def test_command_sums_up_and_closes_the_plan_only_on_a_yes(options, typed, stays
     assert main(("merge", desk.plan, *options), {"ECOS_KEEP_AWAKE": "no"}) == 0
 
     output = capfd.readouterr().out
-    assert "on main. Tests: skipped.\n" in output
+    assert "on main. Tests run by ecos: skipped.\n" in output
     assert "Still open" not in output
     assert is_plan_open(desk) == stays_open
 
