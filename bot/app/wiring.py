@@ -225,7 +225,7 @@ class Bot:
             self._ports = replace(self._ports, library=PaperLibrary(PaperServices(research).query_papers, research))
         self.planner = TeamPlanner(SolverProcess(settings.crews) if settings.crews else None)
         self.replica = Replica(
-            App(settings.app_id, settings.item_link_base_url, settings.github_host, self.duty, settings.is_practice),
+            App(settings.app_id, settings.item_link_base_url, settings.github_host, self.duty, settings.is_sandbox),
             self._ports,
             generate_salt,
             self._ports.pacer,

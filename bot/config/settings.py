@@ -86,7 +86,7 @@ class Settings:
     """The profile whose agent plans the splits that name none."""
     may_planner_write_drafts: bool = False
     """Whether the user has agreed that, without a model, that agent also writes the drafts that people ask for."""
-    is_practice: bool = False
+    is_sandbox: bool = False
     """Whether this is the bot of ``ecos sandbox --up``."""
     is_trial: bool = False
     """Whether this is the bot of ``ecos doctor --trial``, which runs beside the person's own."""
@@ -178,7 +178,7 @@ def read_settings(
         policy_file=Path(policy_path) if policy_path else None,
         pbft=pbft,
         poll=poll,
-        is_practice=is_in_sandbox(environment),
+        is_sandbox=is_in_sandbox(environment),
         planning_profile=errors.try_parse(_parse_profile_name, PLANNER_VARIABLE, variables[PLANNER_VARIABLE]),
         may_planner_write_drafts=errors.try_parse(
             parse_yes_or_no, PLANNER_DRAFTS_VARIABLE, variables[PLANNER_DRAFTS_VARIABLE]

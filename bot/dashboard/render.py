@@ -54,7 +54,7 @@ class PageFrame:
     live: bool = False
     confirmation: str = ""
     is_laptop: bool = False
-    is_practice: bool = False
+    is_sandbox: bool = False
 
     def format_time(self, iso_time: str) -> str:
         """Format a time to the minute. Only on a laptop does the server know the viewer's zone."""

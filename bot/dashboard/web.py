@@ -364,7 +364,7 @@ class Dashboard:
             sign_in=self.settings.client_id and f"/sign-in?{urlencode({'next': current_url})}",
             language=self.parts.state.policy.language,
             is_laptop=is_on_laptop(self.settings, self.parts),
-            is_practice=self.parts.state.is_practice,
+            is_sandbox=self.parts.state.is_sandbox,
         )
 
 

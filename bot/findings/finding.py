@@ -66,7 +66,7 @@ class Finding(Record):
     # The next step
     act_on: tuple[IssueId, ...] = ()
     """The items that the command of the next step can name. One of them is enough."""
-    is_practice: bool = False
+    is_sandbox: bool = False
     """Whether the test is awaited in the sandbox, where nobody can start a runner."""
     test_outlook: HeadTestOutlook | None = None
     """For commits that no runner has tested, whether one will."""

@@ -101,7 +101,7 @@ def drop_outdated_objections(findings: Sequence[Finding], pull: IssueId, head: s
 
 def _add_state_of_test(finding: Finding, pull: IssueId, head: str, state: State) -> Finding:
     if finding.kind in KINDS_WITHOUT_TEST:
-        return replace(finding, test_outlook=find_test_outlook(pull, head, state), is_practice=state.is_practice)
+        return replace(finding, test_outlook=find_test_outlook(pull, head, state), is_sandbox=state.is_sandbox)
     # The same commit can have other doubts on another base.
     if finding.kind in KINDS_THAT_STOP_ONCE and (test := find_test_with_proof(pull, head, state)):
         return replace(finding, version=" ".join(test.doubts))

@@ -62,7 +62,7 @@ class AppIdentitySeen(Record, omit_defaults=True):
     slug: str
     user: UserId
     host: str
-    is_practice: bool = False
+    is_sandbox: bool = field(default=False, name="is_practice")
     """Whether it runs under ``ecos sandbox --up``, where ``ecos up`` and ``ecos run`` would start another ecos."""
     owner: Actor | None = None
     """The account that owns the App or the token, if it is known."""

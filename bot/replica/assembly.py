@@ -68,7 +68,7 @@ class App(Record):
     """The address of GitHub's web pages."""
     host: str = "github.com"
     duty: LeaderDuty = LeaderDuty.ALL
-    is_practice: bool = False
+    is_sandbox: bool = False
 
 
 class Replica:
@@ -91,7 +91,7 @@ class Replica:
             began=lambda: context.active_since,
             now=lambda: context.now,
             pages=app.pages,
-            is_practice=app.is_practice,
+            is_sandbox=app.is_sandbox,
         )
         self.contact = context.contact
         self.freshness = context.freshness

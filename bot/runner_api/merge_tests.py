@@ -83,14 +83,14 @@ class ReportMergeTest(Arguments, frozen=True, omit_defaults=True):
     outcome: ReportedOutcome
     files: ReportedFiles
     siblings: Annotated[tuple[ReportedFiles, ...], Meta(max_length=MAX_SIBLINGS_PER_RESULT)] = ()
-    has_stand_ins: bool = False
+    has_unmerged_libraries: bool = field(default=False, name="has_stand_ins")
     has_old_failures: bool = False
     """Whether something failed, and was excused since it fails on the base too."""
     unchecked_commands: UncheckedCommands = ()
     new_failures: Annotated[tuple[CommandText, ...], Meta(max_length=MAX_NAMED_FAILURES)] = ()
     """The first tests that newly fail, or the commands that name none. They have no secrets."""
     new_failure_count: Annotated[int, Meta(ge=0, le=2**31)] = 0
-    rehearsal: PinTestInstall | None = field(default=None, name="trial")
+    test_install: PinTestInstall | None = field(default=None, name="trial")
     tried_locks: LockPatches = LockPatches()
     proof: CommitProof | None = None
     is_script_outdated: bool = False
@@ -115,7 +115,7 @@ class ReportDependentTest(Arguments, frozen=True, omit_defaults=True):
     outcome: Literal["passed", "failed", "base-fails", "no-command"]
     files: Annotated[tuple[ReportedFiles, ...], Meta(max_length=1_000)] = ()
     """The files of the user and of each library, if they were tested."""
-    has_stand_ins: bool = False
+    has_unmerged_libraries: bool = field(default=False, name="has_stand_ins")
     unchecked_commands: UncheckedCommands = ()
     new_failures: Annotated[tuple[CommandText, ...], Meta(max_length=MAX_NAMED_FAILURES)] = ()
     new_failure_count: Annotated[int, Meta(ge=0, le=2**31)] = 0

@@ -2,7 +2,7 @@
 
 from typing import Annotated
 
-from msgspec import Meta, Struct
+from msgspec import Meta, Struct, field
 
 from bot.api.arguments import Arguments
 from bot.runner_api.pins import ProfileName
@@ -31,7 +31,7 @@ class SiblingRepository(Struct, frozen=True):
     """The plan's branch in that repository, or empty for the base."""
     pull_requests: tuple[int, ...] = ()
     """The pull requests there that the work builds on: that of ``branch``, and the merged ones of its blockers."""
-    stand_ins: tuple[int, ...] = ()
+    unmerged_libraries: tuple[int, ...] = field(default=(), name="stand_ins")
     """The ids of the other siblings whose pins the pull request of ``branch`` has yet to move."""
 
 

@@ -421,9 +421,9 @@ class State:
         return repository.is_out_of_reach or self.is_suspended(repository.installation)
 
     @property
-    def is_practice(self) -> bool:
+    def is_sandbox(self) -> bool:
         """Whether this ecos runs under ``ecos sandbox --up``, which only a new start gives another agent."""
-        return self.app is not None and self.app.is_practice
+        return self.app is not None and self.app.is_sandbox
 
     def include_unreachable_repos(self) -> State:
         """Return the state that also contains the repositories that are out of reach.

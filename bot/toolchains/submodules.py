@@ -72,9 +72,9 @@ class Submodules(Toolchain):
         # With the commit in the index, a later `git submodule update` keeps the link.
         staging = [
             _build_staging_command(unmerged_library.pin.package, unmerged_library.commit)
-            for unmerged_library in request.stand_ins
+            for unmerged_library in request.unmerged_libraries
         ]
-        paths = [unmerged_library.pin.package for unmerged_library in request.stand_ins]
+        paths = [unmerged_library.pin.package for unmerged_library in request.unmerged_libraries]
         return Link(commands=(*staging, (*_UPDATE, "--checkout", "--force", "--", *paths)))
 
     def prepare_moves(self, request: MoveRequest) -> PinMove:

@@ -88,7 +88,7 @@ class LinkRequest(Record):
     files: ProjectFiles
     setup: Sequence[Command]
     """The set-up commands that the user has accepted."""
-    stand_ins: Sequence[UnmergedLibrary]
+    unmerged_libraries: Sequence[UnmergedLibrary]
     is_like_pins: bool = False
     """Whether the installer gets only those sources of the libraries that it will have once the pins have moved.
 

@@ -206,8 +206,8 @@ def revert_earlier_work(night):
 def try_pins_with_new_source(night):
     push_library_and_user(night)
     library = night.get_item_id(night.pulls[API])
-    rehearsal = make_rehearsal(old_pins_pass=True, library=library, changes=(NEW_SOURCE,))
-    store_rehearsal(night.state, rehearsal, night.get_item_id(night.pull), library)
+    test_install = make_rehearsal(old_pins_pass=True, library=library, changes=(NEW_SOURCE,))
+    store_rehearsal(night.state, test_install, night.get_item_id(night.pull), library)
     # A row that is put into the state wakes no worker.
     night.act_and_settle(acts.AddLabel, "anna", night.pull, "reviewed")
 

@@ -15,9 +15,9 @@ from bot.runner.plan_checkout.targets import fetch_target
 from bot.runner_api.preflight.report import PreflightRequest, Problem
 from bot.runner_api.preflight.texts import describe_obstacle, describe_settings
 from tests.runner.git.origin import commit_files, run_git_command
-from tests.runner.looks.harness import find_repo, look
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
 from tests.runner.pins.harness import APP_ISSUE, APP_PULL, LIBRARY_ISSUE, LIBRARY_PULL, open_pinned_plan
+from tests.runner.previews.harness import find_repo, look
 from tests.toolchains.kits.submodules import SubmoduleKit
 from tests.toolchains.kits.uv import UvGitKit
 

@@ -115,14 +115,14 @@ class Projects:
 
     def link(self, setup: Sequence[Command], siblings: Sequence[str] = ("numbers",), *, is_like_pins=False) -> None:
         files = read_files(self.app)
-        stand_ins = []
+        unmerged_libraries = []
         for name in siblings:
             library = build_library(name, read_texts(self.folder / name))
-            stand_ins += (
+            unmerged_libraries += (
                 UnmergedLibrary(pin, library, self.folder / name, COMMIT) for pin in find_pins(files, library)
             )
-        toolchain = get_toolchain(stand_ins[0].pin.toolchain)
-        link = toolchain.prepare_link(LinkRequest(self.app, files, setup, stand_ins, is_like_pins))
+        toolchain = get_toolchain(unmerged_libraries[0].pin.toolchain)
+        link = toolchain.prepare_link(LinkRequest(self.app, files, setup, unmerged_libraries, is_like_pins))
         write_files(self.app, link.files)
         self.variables = link.variables
         self.check(*setup, *link.commands)

@@ -116,15 +116,17 @@ class Workbench:
     def test_with_link(self, *names: str, tree: Path | None = None, is_like_pins: bool = False) -> Path:
         """Set up and test the app with the newest commits of the libraries ``names``, and return its checkout."""
         tree = tree or self.check_out()
-        stand_ins = []
+        unmerged_libraries = []
         for name in names:
             sibling = self.copy_sibling(name, tree)
             commit = self.kit.run(self.locate(name), "git", "rev-parse", "HEAD").strip()
-            stand_ins += (
+            unmerged_libraries += (
                 UnmergedLibrary(pin, self.read_library(name), sibling, commit) for pin in self.find_pins(name)
             )
-        row = get_toolchain(stand_ins[0].pin.toolchain)
-        link = row.prepare_link(LinkRequest(tree, self.read_files(tree), self.kit.setup, stand_ins, is_like_pins))
+        row = get_toolchain(unmerged_libraries[0].pin.toolchain)
+        link = row.prepare_link(
+            LinkRequest(tree, self.read_files(tree), self.kit.setup, unmerged_libraries, is_like_pins)
+        )
         write_files(tree, link.files)
         with self.add_variables(link.variables):
             for command in (

@@ -103,7 +103,7 @@ def approve_draft(
         _print_line(f"Warning: {wait}")
     if shows_checks and split.fault and split.fault is not CrewFault.ABSENT:
         why = DRAFT_TEXTS[Language.ENGLISH].why_failed(
-            fault=split.fault.value, is_practice=is_in_sandbox(environment), agent=split.planner
+            fault=split.fault.value, is_sandbox=is_in_sandbox(environment), agent=split.planner
         )
         _print_line(f"Warning: No agent or model wrote this draft. It is the plan's outline, because {why}.")
     if is_person and split.waits and not click.confirm("Approve it as a plan of its own?", default=True, err=True):

@@ -119,7 +119,7 @@ def _describe_set_up(set_up: CloneSetUp) -> Iterator[str]:
         yield f"    {launch_spec.format_for_people(command)}"
     if not launch_spec.setup_commands:
         yield "    (no command is needed)"
-    for row in set_up.surroundings.stand_ins:
+    for row in set_up.surroundings.unmerged_libraries:
         yield f"    (../{row.sibling.name} is used in place of the pin of {row.pin.package})"
 
 
@@ -146,7 +146,7 @@ def _explain_how_to_run(set_up: CloneSetUp) -> Iterator[str]:
     yield f"\nTo try {set_up.launch_spec.workspace.name}:"
     for line in _list_commands_to_try(set_up):
         yield f"  {line}"
-    if libraries := ", ".join(f"../{row.sibling.name}" for row in set_up.surroundings.stand_ins):
+    if libraries := ", ".join(f"../{row.sibling.name}" for row in set_up.surroundings.unmerged_libraries):
         yield f"Other commands that you start this way get {libraries} too."
         yield "After you change that code or install packages, run `ecos checkout` again to renew the link."
     if profile.environment:

@@ -180,8 +180,8 @@ def _render_wait(wait: PendingWork, report: BotReport | None) -> OverviewLine:
 def _describe_next_branch(ledger: LedgerView, report: BotReport | None) -> Iterator[str]:
     """Yield a sentence for each issue that waits for the merge of a plan with shared pull requests."""
     finder = TurnFinder(ledger.build_audience().work, read_live_facts(report))
-    for issue in finder.joint_runs.list_startable_blocked_issues():
-        plan = finder.joint_runs.find_plan(issue)
+    for issue in finder.shared_runs.list_startable_blocked_issues():
+        plan = finder.shared_runs.find_plan(issue)
         if plan and finder.find_turn(issue).cause is TurnCause.NEXT_OCCURRENCE:
             yield (
                 f"{get_issue_ref(ledger.state, issue)} starts after you merge the pull requests of "

@@ -84,7 +84,7 @@ The check points that out if there is such a repository.
 class ThreadReader:
     """Reads items and their comments from GitHub, and feeds each into a dry run of the bot, whose state it changes."""
 
-    rehearsal: DryRun
+    dry_run: DryRun
     """The dry run that decides about everything that is read."""
     asked: set[RepoName] = field(default_factory=set)
     """The case-folded names of the repositories that were already looked up."""
@@ -97,7 +97,7 @@ class ThreadReader:
         self.asked.add(name.casefold())
         outcome = self._send_call(reader.build_repository_call(_PLACEHOLDER_INSTALLATION, name))
         repository = reader.read_repository(outcome)
-        state = self.rehearsal.state
+        state = self.dry_run.state
         if repository is None or _is_served(repository, state):
             return repository
         selection = state.policy.selection
@@ -108,16 +108,16 @@ class ThreadReader:
         # Under a policy with `select`, only a survey adds repositories.
         source = Source(SURVEY_DELIVERY, installation, None, account)
         added = InstallationChanged(source, installation, account, InstallationChange.REPOSITORIES, (repository,))
-        self.rehearsal.decide(f"repository:{repository.id}", added, ())
+        self.dry_run.decide(f"repository:{repository.id}", added, ())
         if state.policy.trust_same_readers and repository.visibility is Visibility.PRIVATE:
             self._read_readers(repository)
         return repository
 
     def _read_readers(self, repository: RepositorySnapshot) -> None:
         """Read who can read ``repository``, as far as the token may know. That decides what its threads may name."""
-        stored = self.rehearsal.state.repositories.get(repository.id)
-        if stored and (change := run_without_event_loop(fetch_reader_change(stored, self.rehearsal.send))):
-            self.rehearsal.decide(f"readers:{repository.id}", change, ())
+        stored = self.dry_run.state.repositories.get(repository.id)
+        if stored and (change := run_without_event_loop(fetch_reader_change(stored, self.dry_run.send))):
+            self.dry_run.decide(f"readers:{repository.id}", change, ())
 
     def read_config_files(self, repository: RepositorySnapshot, level: CheckLevel | None) -> list[str]:
         """Read the configuration files that apply to ``repository``, and return the paths of those with mistakes.
@@ -136,7 +136,7 @@ class ThreadReader:
                     self._read_config_file(owner_repository, FileKind.OWNER),
                 )
             )
-        self.rehearsal.apply_payloads("files", ConfigFilesRead(tuple(files)))
+        self.dry_run.apply_payloads("files", ConfigFilesRead(tuple(files)))
         return [place.path for place, file in files if file.wrong]
 
     def _read_config_file(self, repository: RepositorySnapshot, kind: FileKind) -> ConfigFile:
@@ -158,7 +158,7 @@ class ThreadReader:
             if fetched.relatives.parent is not None:
                 self._read_native_relations(repository, item, Relation.PART_OF)
         for comment in run_without_event_loop(
-            listing.fetch_item_comments(self.rehearsal.send, _make_installation_id(repository), fetched)
+            listing.fetch_item_comments(self.dry_run.send, _make_installation_id(repository), fetched)
         ):
             if not comment.author.bot and comment.body is not None:
                 self._replay_comment(repository, item, comment, comment.body)
@@ -166,28 +166,28 @@ class ThreadReader:
 
     def read_dependencies(self, item: IssueId) -> None:
         """Read the items that decide whether ``item`` must wait: blockers, parents and originals, at any depth."""
-        self.rehearsal.decide("branches", ItemPollDue(item), ())
+        self.dry_run.decide("branches", ItemPollDue(item), ())
         self._read_referencing_items(item)
         visited = {item}
         queue = [*self._list_targets_to_follow(item)]
         max_threads = len(queue) + MAX_EXTRA_THREADS
         while queue and len(visited) <= max_threads:
             next_item = queue.pop(0)
-            repository = self.rehearsal.state.repositories.get(next_item.repo)
+            repository = self.dry_run.state.repositories.get(next_item.repo)
             if next_item not in visited and repository is not None and repository.installation is not None:
                 visited.add(next_item)
                 self.read_thread(repository.snapshot, next_item.number)
-                if not is_done(next_item, self.rehearsal.state):
+                if not is_done(next_item, self.dry_run.state):
                     queue.extend(self._list_targets_to_follow(next_item))
 
     def _read_referencing_items(self, item: IssueId) -> None:
         """Read the open items that refer to ``item`` on its timeline, since they may say that it depends on them."""
-        state = self.rehearsal.state
+        state = self.dry_run.state
         repository = state.repositories[item.repo].snapshot
         call = listing.build_timeline_call(_make_installation_id(repository), IssueRef(repository.name, item.number))
         try:
             references = run_without_event_loop(
-                listing.fetch_all_pages(self.rehearsal.send, call, listing.read_cross_references)
+                listing.fetch_all_pages(self.dry_run.send, call, listing.read_cross_references)
             )
         except NotOffered:
             return
@@ -206,7 +206,7 @@ class ThreadReader:
 
         Closed issues are included, since only their threads say whether they were dropped.
         """
-        state = self.rehearsal.state
+        state = self.dry_run.state
         for link in state.list_links_in_effect(item):
             target = state.items.get(link.target)
             is_relevant = target is not None and (target.kind is ItemKind.ISSUE or target.is_open_pull)
@@ -220,7 +220,7 @@ class ThreadReader:
         item = texts.build_item_snapshot(fetched)
         marks = fetched.marks if fetched.kind is ItemKind.ISSUE else None
         written = ItemWritten(_make_webhook_source(repository, fetched.author), item, ItemChange.OPENED, marks=marks)
-        self.rehearsal.decide(f"item:{repository.id}/{fetched.number}", written, texts.all)
+        self.dry_run.decide(f"item:{repository.id}/{fetched.number}", written, texts.all)
         return item
 
     def _read_native_relations(self, repository: RepositorySnapshot, item: ItemSnapshot, relation: Relation) -> None:
@@ -235,7 +235,7 @@ class ThreadReader:
             others = (
                 read_related_items(self._send_call(call))
                 if relation is Relation.PART_OF
-                else run_without_event_loop(listing.fetch_all_pages(self.rehearsal.send, call, listing.read_items))
+                else run_without_event_loop(listing.fetch_all_pages(self.dry_run.send, call, listing.read_items))
             )
         except NotOffered:
             return  # an older GitHub Enterprise Server has none
@@ -247,7 +247,7 @@ class ThreadReader:
                 link = Link(item.id, relation, other.id)
                 source = _make_webhook_source(repository, GHOST)
                 change = RelationChanged(source, link, True, (item, other), other_repository)
-                self.rehearsal.decide(f"{relation.value}:{item.id}/{other.id}", change, texts.all)
+                self.dry_run.decide(f"{relation.value}:{item.id}/{other.id}", change, texts.all)
 
     def _replay_comment(
         self, repository: RepositorySnapshot, item: ItemSnapshot, fetched: FetchedComment, words: str
@@ -262,11 +262,11 @@ class ThreadReader:
         comment = CommentSnapshot(fetched.id, fetched.author, body, fetched.created_at, fetched.updated_at)
         self._look_up_named_repositories(repository, words)
         written = CommentWritten(_make_webhook_source(repository, fetched.author), item, comment)
-        self.rehearsal.decide(f"comment:{repository.id}/{fetched.id}", written, texts.all)
+        self.dry_run.decide(f"comment:{repository.id}/{fetched.id}", written, texts.all)
 
     def _look_up_named_repositories(self, repository: RepositorySnapshot, words: str) -> None:
         """Look up the repositories that ``words`` may name, as far as they belong to the ecosystem."""
-        state = self.rehearsal.state
+        state = self.dry_run.state
         aliases = resolve_settings(state, repository).aliases
         names = dict[RepoName, None]()
         for owner, name in (*_REPOSITORY_IN_REFERENCE.findall(words), *_REFERENCE_WITHOUT_HASH.findall(words)):
@@ -278,7 +278,7 @@ class ThreadReader:
                 self.read_repository(candidate)
 
     def _send_call(self, call: Call) -> Outcome:
-        return self.rehearsal.outcome(call)
+        return self.dry_run.outcome(call)
 
 
 _PLACEHOLDER_DELIVERY = DeliveryId("read")

@@ -76,7 +76,7 @@ async def build_ended_page(
             ended = replace(ended, error=message("ecos found nothing to propose."))
         elif report.body is None:
             fault = report.fault and explain_crew_fault(
-                report.fault, report.flaws, state.policy.language, is_sandbox=state.is_practice, agent=report.agent
+                report.fault, report.flaws, state.policy.language, is_sandbox=state.is_sandbox, agent=report.agent
             )
             ended = replace(ended, error=message("No draft was written."), fault=str(fault or ""))
         if report.body is None:

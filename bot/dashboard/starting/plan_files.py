@@ -66,7 +66,7 @@ class PlanFileRow(PlanFileLink):
 
 def adapt_refusal_to_sandbox(text: str, reason: FileRefusalReason, viewer: Viewer) -> str:
     """Return ``text``, or the words for ``reason`` that the sandbox has in its place."""
-    return _SANDBOX_REFUSAL_TEXTS.get(reason, text) if viewer.audience.state.is_practice else text
+    return _SANDBOX_REFUSAL_TEXTS.get(reason, text) if viewer.audience.state.is_sandbox else text
 
 
 def list_visible_files(viewer: Viewer) -> list[tuple[RepoId, str]]:

@@ -91,7 +91,7 @@ class GatherDependencies(Struct):
     """Returns the current time."""
     pages: str = "https://github.com"
     """The base URL of GitHub's web pages."""
-    is_practice: bool = False
+    is_sandbox: bool = False
 
 
 async def gather_inputs(
@@ -177,7 +177,7 @@ async def _fetch_app_identity(
     slug = app.slug
     state = dependencies.state()
     installation = _choose_installation(inbound, state)
-    last_known = state.app or AppIdentitySeen(slug, UserId(0), dependencies.host, dependencies.is_practice)
+    last_known = state.app or AppIdentitySeen(slug, UserId(0), dependencies.host, dependencies.is_sandbox)
     if installation is None:
         return last_known
     (answer,) = await _ask(asking, (reader.build_bot_user_call(installation, slug),))
@@ -187,7 +187,7 @@ async def _fetch_app_identity(
     if user is None:
         raise Outage(f"GitHub shows no account {slug}[bot]")
     owner = to_actor(app.owner) if app.owner else last_known.owner
-    identity = AppIdentitySeen(slug, user.id, dependencies.host, dependencies.is_practice, owner)
+    identity = AppIdentitySeen(slug, user.id, dependencies.host, dependencies.is_sandbox, owner)
     if app.owner or not identity.as_user:  # A token's account is known only once GitHub has answered.
         dependencies.app = identity
     return identity

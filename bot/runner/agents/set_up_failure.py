@@ -25,7 +25,7 @@ class SetUpFailure:
     """The end of the log. It must not be shown on GitHub."""
     is_link: bool = False
     """Whether the command was to link an unmerged library."""
-    has_stand_ins: bool = False
+    has_unmerged_libraries: bool = False
     """Whether the set-up had commands that link unmerged libraries."""
     unreadable: str = ""
     """The git dependency that the set-up had no access to, if that is the cause."""

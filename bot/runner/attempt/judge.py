@@ -246,7 +246,7 @@ class WorkJudge:
             workspace,
             passed.proof,
             commit=commit or workspace.published_commit,
-            stand_ins=passed.surroundings.stand_ins,
+            unmerged_libraries=passed.surroundings.unmerged_libraries,
             only_in_workspace=passed.only_in_workspace,
         )
         result = AttemptResult(

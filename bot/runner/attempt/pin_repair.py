@@ -22,7 +22,7 @@ async def try_repaired_pins(
     parts: RunnerParts, spec: AttemptSpec, target: CheckoutTarget, surroundings: Surroundings
 ) -> AttemptResult | None:
     """Try the moves on ``target``, which has passed with stand-ins. Return a result if that fails. Raises Outage."""
-    if not surroundings.stand_ins:
+    if not surroundings.unmerged_libraries:
         return None
     files = parts.folder.get_issue_files(spec.item)
     judge = CommitJudge(CommitTester(parts, files, files.log), target, surroundings)
@@ -31,7 +31,7 @@ async def try_repaired_pins(
     except PinTestInstallInterrupted as error:
         raise SiblingsUnavailable(str(error)) from None
     except PinTestInstallFailed as failure:
-        advice = _ADVICE.format(packages=", ".join(row.pin.package for row in surroundings.stand_ins))
+        advice = _ADVICE.format(packages=", ".join(row.pin.package for row in surroundings.unmerged_libraries))
         detail = "the project fails once its pins have moved"
         output = f"{failure.evidence}\n\n{advice}"
         return AttemptResult(AgentAttemptEnding.TESTS_FAILED, detail, output, printed=output, cause="pins")

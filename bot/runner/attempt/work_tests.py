@@ -90,7 +90,7 @@ class WorkTester:
         surroundings = await gather_surroundings(
             self._parts, self._spec.repository, workspace.remote, workspace.commit_to_set_up, siblings
         )
-        await workspace.place_siblings(siblings, [row.sibling for row in surroundings.stand_ins])
+        await workspace.place_siblings(siblings, [row.sibling for row in surroundings.unmerged_libraries])
         await self._blame.choose_local_files(workspace, siblings)
         return surroundings
 

@@ -145,7 +145,7 @@ class BaseBranchWatcher:
         parts = self._parts
         name = base.repository
         log = parts.folder.get_base_branch_files(name).log
-        with_tests = not (parts.profile.tests_first or base.with_stand_ins)
+        with_tests = not (parts.profile.tests_first or base.with_unmerged_libraries)
         run = await run_suite_on_base(parts, base, log, with_tests=with_tests)
         stage: Literal["setup-failed", "base-failed"] | None = None
         remedy = f"`ecos run tests {name} --ask-agent` lets the agent find commands that work."

@@ -93,8 +93,8 @@ class FailureJudge:
         """
         if self._spec.despite_base:
             return None
-        base = replace(self.get_base(workspace), with_stand_ins=failure.is_link)
-        has_unmerged_work = self._spec.joint or failure.has_stand_ins
+        base = replace(self.get_base(workspace), with_unmerged_libraries=failure.is_link)
+        has_unmerged_work = self._spec.joint or failure.has_unmerged_libraries
         if workspace.commit == base.commit and not has_unmerged_work:  # It ran on the base.
             return await self._blame_set_up(base, failure)
         now = time.time()

@@ -30,7 +30,7 @@ class BaseCommit:
     commit: str
     issues: tuple[int, ...] = ()
     """The numbers of the issues whose sibling repositories are put beside the base when it is tested."""
-    with_stand_ins: bool = False
+    with_unmerged_libraries: bool = False
     """Whether the siblings are linked as for these issues, since it is their link that has failed.
 
     Only the set-up is tried then, since the base need not pass its tests with their code.

@@ -64,7 +64,7 @@ class SiblingBuilder:
             agent=False
         ).withheld_sources:  # The set-up, which would need them, does not run.
             return {}
-        linked = self.surroundings.stand_ins if launch_spec.link.builds else ()
+        linked = self.surroundings.unmerged_libraries if launch_spec.link.builds else ()
         wanted = (*linked, *self.surroundings.local_builds)
         prepared: list[_PreparedBuild] = []
         for toolchain in TOOLCHAINS:
@@ -143,7 +143,7 @@ class SiblingBuilder:
     async def _build(self, launch_spec: LaunchSpec, build: _PreparedBuild, needed: Mapping[str, bytes]) -> Archive:
         base = self.base
         add_to_log(launch_spec.log, f"=== a build of {build.package} at {build.sibling.commit[:12]}")
-        surroundings = replace(self.surroundings, stand_ins=(), move_variables={})
+        surroundings = replace(self.surroundings, unmerged_libraries=(), move_variables={})
         target = CheckoutTarget("build", base.branch, base.commit, base)
         copies = {row.sibling.name: row.sibling for row in (build, *build.needs)}
         async with check_out_fresh(self.parts.workspaces, target, [*copies.values()]) as checkout:
@@ -164,7 +164,7 @@ class SiblingBuilder:
                 return archive
         label = launch_spec.format_for_people(build.command)
         failure = failure or SetUpFailure(build.command, label, "the set-up command has built no archive")
-        raise BuildFailed(replace(failure, is_link=True, has_stand_ins=True))
+        raise BuildFailed(replace(failure, is_link=True, has_unmerged_libraries=True))
 
 
 def list_build_conditions(launch_spec: LaunchSpec, base: BaseCommit) -> tuple[object, ...]:

@@ -20,7 +20,7 @@ async def run_set_up_command(
         output=ending.output,
         printed=ending.printed,
         is_link=command.words in launch_spec.link.commands,
-        has_stand_ins=bool(launch_spec.link.commands),
+        has_unmerged_libraries=bool(launch_spec.link.commands),
         unreadable=surroundings.find_unreadable_dependency(ending.output),
         missing_program=find_missing_program(launch_spec, ending.printed) if ending.kind == "crashed" else "",
     )

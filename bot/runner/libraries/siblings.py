@@ -47,7 +47,7 @@ class Sibling(Copy):
     """The repository's pull requests that the work builds on."""
     is_scratch_merge: bool = False
     """Whether ``commit`` may be a merge of published commits that only this machine has."""
-    stand_ins: tuple[int, ...] = ()
+    unmerged_libraries: tuple[int, ...] = ()
     """The ids of the libraries whose pins its own open pull request has yet to move."""
     is_off_base: bool = False
     """Whether ``commit`` is what a merge will put into the default branch, although the repository has another base."""
@@ -159,7 +159,7 @@ class SiblingFetcher:
             is_unmerged=bool(branch),
             pull_numbers=sibling.pull_requests,
             is_scratch_merge=is_scratch_merge,
-            stand_ins=sibling.stand_ins,
+            unmerged_libraries=sibling.unmerged_libraries,
         )
 
     def _report_left_out(self, repository: str, reason: str) -> None:

@@ -28,7 +28,7 @@ class Surroundings:
 
     files: ProjectFiles
     siblings: Sequence[Sibling]
-    stand_ins: Sequence[PinnedSibling]
+    unmerged_libraries: Sequence[PinnedSibling]
     dependencies: GitDependencies
     commands_digest: str = ""
     """The digest of the set-up and test commands that the profile has for the commit's repository."""
@@ -63,7 +63,7 @@ class Surroundings:
 
     def _list_followed_tips(self, copy: ServedCopy) -> list[str]:
         """List the tips that a requirement may follow: of the default branch, and of those that a manifest mentions."""
-        projects = (self.files, *(row.library.files for row in (*self.stand_ins, *self.local_builds)))
+        projects = (self.files, *(row.library.files for row in (*self.unmerged_libraries, *self.local_builds)))
         texts = [copy.default_branch, *(text for files in projects for text in files.texts.values())]
         return [
             tip
@@ -78,7 +78,7 @@ class Surroundings:
             launch_spec.repository,
             launch_spec.workspace,
             self.files,
-            self.stand_ins,
+            self.unmerged_libraries,
             is_like_pins=self.links_like_pins,
         )
         files_outside = (
@@ -107,7 +107,7 @@ class Surroundings:
     def list_sibling_commits(self) -> tuple[SiblingCommit, ...]:
         """List each sibling, once for each package that it stands in for."""
         packages: dict[str, list[PinnedPackage | None]] = {}
-        for row in self.stand_ins:
+        for row in self.unmerged_libraries:
             package = PinnedPackage(row.pin.toolchain, row.pin.package, row.pin.kind, row.pin.is_indirect)
             packages.setdefault(row.sibling.name, []).append(package)
         return tuple(
@@ -119,7 +119,7 @@ class Surroundings:
         )
 
     def describe_for_agent(self) -> list[SiblingNote]:
-        return _describe_siblings(self.siblings, self.stand_ins)
+        return _describe_siblings(self.siblings, self.unmerged_libraries)
 
 
 def _describe_siblings(siblings: Sequence[Sibling], unmerged_libraries: Sequence[PinnedSibling]) -> list[SiblingNote]:
@@ -153,12 +153,12 @@ async def gather_surroundings(
     commit: str,
     siblings: Sequence[Sibling],
     *,
-    with_stand_ins: bool = True,
+    with_unmerged_libraries: bool = True,
 ) -> Surroundings:
     """Gather the surroundings of ``commit``, which the runner's clone has. Raises SiblingsUnavailable."""
     try:
         files = await read_project_files(parts.workspaces.get_clone(remote).git, commit)
-        candidates = siblings if with_stand_ins else ()
+        candidates = siblings if with_unmerged_libraries else ()
         unmerged_libraries = await find_pinned_siblings(parts, repository, files, candidates)
         libraries = ((row.sibling.remote, row.library.files) for row in unmerged_libraries)
         dependencies = await fetch_git_dependencies(parts, repository, [(remote, files), *libraries])

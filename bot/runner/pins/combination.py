@@ -58,12 +58,12 @@ class CombinationBuilder:
     async def build(self, lock_patch: str) -> Combination:
         self._libraries.clear()  # An earlier try may have failed halfway.
         await self._check_sources()
-        stood_in = [row.sibling.remote.id for row in self.surroundings.stand_ins]
+        stood_in = [row.sibling.remote.id for row in self.surroundings.unmerged_libraries]
         return await self._move_pins(self.head, stood_in, lock_patch)
 
     async def _check_sources(self) -> None:
         """Raise PinCommandFailed if a pin that is to move would bring a namesake along."""
-        unmerged_libraries = self.surroundings.stand_ins
+        unmerged_libraries = self.surroundings.unmerged_libraries
         failure = await check_library_sources(self.tester, self.head, self.surroundings, unmerged_libraries)
         if failure and self.keeps_unreleased:
             moving = [
@@ -105,7 +105,9 @@ class CombinationBuilder:
 
     def _is_set_up_by_dependents(self, library: BaseCommit, files: ProjectFiles, goals: Sequence[PinGoal]) -> bool:
         """Return whether an installer will clone ``library``, and look there for the local builds among ``goals``."""
-        kinds = {row.pin.kind for row in self.surroundings.stand_ins if row.sibling.remote.id == library.remote.id}
+        kinds = {
+            row.pin.kind for row in self.surroundings.unmerged_libraries if row.sibling.remote.id == library.remote.id
+        }
         toolchains = (get_toolchain(goal.pin.toolchain) for goal in goals if not goal.target)
         return PinKind.COMMIT in kinds and all(row and row.is_set_up_by_users(files) for row in toolchains)
 
@@ -115,11 +117,11 @@ class CombinationBuilder:
         if remote.id in self._libraries:
             return self._libraries[remote.id]
         self._libraries[remote.id] = sibling  # This ends a cycle.
-        if sibling.is_unmerged and sibling.stand_ins:
+        if sibling.is_unmerged and sibling.unmerged_libraries:
             base = BaseCommit(sibling.repository, remote, remote.base_branch, sibling.commit)
             base = await withhold_secret_variables(self.tester.parts, base, siblings=self.surroundings.siblings)
             head = CheckoutTarget(_LIBRARY_CHECKOUT_NAME, base.branch, sibling.commit, base)
-            combination = await self._move_pins(head, sibling.stand_ins)
+            combination = await self._move_pins(head, sibling.unmerged_libraries)
             self._libraries[remote.id] = await _add_commit(sibling, combination.move.commit)
         return self._libraries[remote.id]
 

@@ -105,7 +105,7 @@ async def gather_for_goals(
     return Surroundings(
         files=files,
         siblings=siblings,
-        stand_ins=(),
+        unmerged_libraries=(),
         dependencies=dependencies,
         commands_digest=parts.profile.digest_commands_for(base.repository),
         has_wrapper=parts.profile.has_wrapper,

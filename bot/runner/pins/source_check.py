@@ -30,7 +30,7 @@ async def check_library_sources(
         return None
     add_to_log(tester.log, "=== a check that this project has the sources of its libraries' new packages")
     siblings = {sibling.name: sibling for sibling in (*surroundings.siblings, *(row.sibling for row in pinned))}
-    surroundings = replace(surroundings, siblings=[*siblings.values()], stand_ins=pinned, links_like_pins=True)
+    surroundings = replace(surroundings, siblings=[*siblings.values()], unmerged_libraries=pinned, links_like_pins=True)
     try:
         async with tester.check_out(target, surroundings) as (_, launch_spec):
             set_up = await run_set_up(launch_spec, surroundings)

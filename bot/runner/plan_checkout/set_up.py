@@ -87,7 +87,7 @@ async def prepare_set_up(
     target = clone.target
     # A base branch must work with its own pins, and an unmerged library would hide that it does not.
     surroundings = await gather_surroundings(
-        parts, target.repository, target.remote, target.commit, siblings, with_stand_ins=bool(target.heads)
+        parts, target.repository, target.remote, target.commit, siblings, with_unmerged_libraries=bool(target.heads)
     )
     base = BaseCommit(target.repository, target.remote, target.branch, target.commit)
     base = await withhold_secret_variables(parts, base, siblings=siblings)
@@ -113,7 +113,7 @@ def build_shared_link_files(set_ups: Sequence[CloneSetUp]) -> dict[str, str]:
     unmerged_libraries = {
         (row.sibling.name, row.pin.toolchain, row.pin.package): replace(row, library=replace(row.library, settings={}))
         for set_up in set_ups
-        for row in set_up.surroundings.stand_ins
+        for row in set_up.surroundings.unmerged_libraries
     }
     texts: dict[str, str] = {}
     for set_up in set_ups:

@@ -81,7 +81,7 @@ class ScriptTrials:
         clone = trial.clone
         project = await read_project_files(clone.bare.git, clone.commit)
         dependencies = await fetch_git_dependencies(self._parts, launch_spec.repository, [(clone.remote, project)])
-        surroundings = Surroundings(project, siblings=(), stand_ins=(), dependencies=dependencies)
+        surroundings = Surroundings(project, siblings=(), unmerged_libraries=(), dependencies=dependencies)
         # A trial has only merged commits.
         local_files = read_local_files(launch_spec.profile, launch_spec.repository, launch_spec.environment)
         launch_spec = await prepare_checkout(

@@ -213,7 +213,7 @@ def render_shared_pull_footer(spec: AttemptSpec, template: str) -> str:
     """Return the text with which a plan's shared pull request ends, after the sections of its issues."""
     return _join_blocks(
         _FOOTER_MARK,
-        _get_texts(spec).joint_footer(),
+        _get_texts(spec).shared_run_footer(),
         _render_pull_template(template, f"Closes #{spec.number}", MAX_PART_LENGTH),
     )
 

@@ -130,7 +130,7 @@ def build_report(
     proof: CommitProof,
     *,
     commit: str,
-    stand_ins: Sequence[PinnedSibling] = (),
+    unmerged_libraries: Sequence[PinnedSibling] = (),
     only_in_workspace: bool = False,
 ) -> Report:
     """Return all that people and the bot are told about ``commit``, with secrets masked."""
@@ -145,7 +145,7 @@ def build_report(
         is_script=parts.profile.script,
         summary=clean(parts.get_agent_summary(spec).read_report(spec.repair_number).to_text()),
         tests=[*map(format_command, commands)],
-        stand_ins=tuple(f"{row.sibling.repository} {row.sibling.commit[:12]}" for row in stand_ins),
+        stand_ins=tuple(f"{row.sibling.repository} {row.sibling.commit[:12]}" for row in unmerged_libraries),
         only_in_workspace=only_in_workspace,
         commit=commit,
         proof=clean_proof(_add_earlier_knowledge(spec, commit, proof), clean),

@@ -94,11 +94,13 @@ async def prepare_base(
     """Gather the surroundings in which ``base`` is tested. Without ``siblings``, fetch the newest. Raises Outage."""
     if siblings is None:
         fetcher = SiblingFetcher(parts, base.repository, is_quiet=True)
-        siblings = await fetcher.fetch(base.issues, only_merged=not base.with_stand_ins)
-    if base.with_stand_ins and not base.local_files.withheld_names:  # The siblings may have other commits by now.
+        siblings = await fetcher.fetch(base.issues, only_merged=not base.with_unmerged_libraries)
+    if (
+        base.with_unmerged_libraries and not base.local_files.withheld_names
+    ):  # The siblings may have other commits by now.
         base = await supply_local_files(parts, base, siblings=siblings)
     surroundings = await gather_surroundings(
-        parts, base.repository, base.remote, base.commit, siblings, with_stand_ins=base.with_stand_ins
+        parts, base.repository, base.remote, base.commit, siblings, with_unmerged_libraries=base.with_unmerged_libraries
     )
     files = parts.folder.get_base_branch_files(base.repository)
     tester = CommitTester(parts, files, log, with_tests=with_tests, is_asked=is_asked)

@@ -169,7 +169,9 @@ class CommitJudge:
         changes = await read_diff(
             self.tester.parts.workspaces.get_clone(base.remote).git, base.commit, self.target.commit
         )
-        return not self.surroundings.stand_ins and await asyncio.to_thread(are_only_documents, changes.values())
+        return not self.surroundings.unmerged_libraries and await asyncio.to_thread(
+            are_only_documents, changes.values()
+        )
 
     async def _compare(self, run: SuiteRun, not_before: float, last_base_run: SuiteRun | None = None) -> Judgement:
         if not run.failed_commands:

@@ -172,7 +172,7 @@ class ResultMemory:
         known = await self.recall_last_base()
         if known is None or known.run.has_passed:
             return SettledFailures()
-        if surroundings.stand_ins and any(row.is_set_up for row in known.run.commands):
+        if surroundings.unmerged_libraries and any(row.is_set_up for row in known.run.commands):
             return SettledFailures()  # A link changes the set-up.
         target = self.target
         settled = await select_settled_failures(
@@ -184,7 +184,7 @@ class ResultMemory:
                 if known.sibling_commits.get(sibling.name) != sibling.commit
             ],
             # An unmerged library brings other code. The base's own run may have to excuse a change of code.
-            may_skip_proposals=not surroundings.stand_ins and target.commit != target.base.commit,
+            may_skip_proposals=not surroundings.unmerged_libraries and target.commit != target.base.commit,
             # Nothing shows when a program is installed in a container.
             may_skip_missing=not self.parts.profile.wrapper,
         )

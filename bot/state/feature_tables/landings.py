@@ -98,8 +98,8 @@ def get_branch_health(merged: IssueId, state: State) -> BranchHealth:
 
 def list_built_on(pull: IssueId, state: State) -> set[IssueId]:
     """List the pull requests whose code a runner used for the work of ``pull``."""
-    stand_ins = list_unmerged_libraries(pull, state.head_commits.get(pull, ""), state)
-    stood_in = {needed for stand_in in stand_ins for needed in stand_in.pulls}
+    unmerged_libraries = list_unmerged_libraries(pull, state.head_commits.get(pull, ""), state)
+    stood_in = {needed for stand_in in unmerged_libraries for needed in stand_in.pulls}
     return stood_in.union(list_needed_pulls(pull, state))
 
 

@@ -90,7 +90,7 @@ class MergeTest(Record):
     outcome: MergeTestOutcome
     files: tuple[MergedFiles, ...]
     """The files of the pull request's own repository, and then those of its siblings."""
-    has_stand_ins: bool = False
+    has_unmerged_libraries: bool = field(default=False, name="has_stand_ins")
     entry: Index = Index(0)
     has_old_failures: bool = False
     """Whether a failure was excused, since the base has it too."""
@@ -100,7 +100,7 @@ class MergeTest(Record):
     commits_before_plan: tuple[tuple[RepoId, str], ...] = ()
     """Those of the request of a failed test, so that the repair is held against the same commits."""
     failures: NamedFailures | None = None
-    rehearsal: PinTestInstall | None = field(default=None, name="trial")
+    test_install: PinTestInstall | None = field(default=None, name="trial")
     """The test install of its pins, if the tests have passed with unmerged libraries. Older entries lack it."""
     tried_locks: TextId | None = None
     """The test install's changes to lock files, from which the real move starts."""
@@ -133,7 +133,7 @@ class MergeTest(Record):
     missed_base: MissedBase | None = None
     """A dependency whose change its siblings lacked. That may be why it has failed."""
     off_base_pulls: tuple[IssueId, ...] = ()
-    """The libraries' pull requests that ``rehearsal`` took to go into a default branch, beside another base."""
+    """The libraries' pull requests that ``test_install`` took to go into a default branch, beside another base."""
 
     @property
     def head(self) -> str:

@@ -309,7 +309,7 @@ class RequestedPull(Record):
     """The commit that the merge left on ``base``."""
     dependents: tuple[IssueId, ...] = ()
     """The pull requests of the plan that needed this one when it was listed, also those that were left out."""
-    rehearsal: PinTestInstall | None = field(default=None, name="trial")
+    test_install: PinTestInstall | None = field(default=None, name="trial")
     """The test install of its pins that the requester was shown. The request covers these changes of packages."""
     awaits_pins: bool = False
     """Whether it waits until each pin has moved. Otherwise one that needs a person stays, if the tests pass so."""

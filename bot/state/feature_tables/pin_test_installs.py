@@ -35,8 +35,8 @@ def find_last_test_install(pull: IssueId, head: str, state: State) -> PinTestIns
         return None
     current = _list_current_tests(pull, head, state)
     for test in reversed(list_finished_tests(pull, state)):
-        if test.rehearsal and (test in current or not test.rehearsal.has_failed):
-            return test.rehearsal
+        if test.test_install and (test in current or not test.test_install.has_failed):
+            return test.test_install
     return None
 
 
@@ -62,7 +62,7 @@ def has_test_install_on_other_branch(test: MergeTest, libraries: Iterable[IssueI
     tested_repos = {files.repo for files in test.files[1:]}
     tested = {pull for pull in libraries if pull.repo in tested_repos}
     off_base = select_off_base_pulls(tested, state)
-    return test.rehearsal is not None and {*off_base} != tested.intersection(test.off_base_pulls)
+    return test.test_install is not None and {*off_base} != tested.intersection(test.off_base_pulls)
 
 
 def is_test_install_due(pull: IssueId, state: State) -> bool:
@@ -91,7 +91,7 @@ def awaits_repair_of_pins(pull: IssueId, head: str, state: State) -> bool:
 
 def has_failed_with_pins(pull: IssueId, state: State) -> bool:
     """Return whether ``pull`` awaits a repair, and its last test install or the real move of its pins has failed."""
-    test_installs = [test.rehearsal for test in list_finished_tests(pull, state) if test.rehearsal]
+    test_installs = [test.test_install for test in list_finished_tests(pull, state) if test.test_install]
     has_move_failed = find_pin_stage(pull, state.head_commits.get(pull, ""), state) is PinStage.FAILS
     return _awaits_retest(pull, state) and (
         has_move_failed or any(test_install.has_failed for test_install in test_installs[-1:])

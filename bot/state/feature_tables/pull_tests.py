@@ -5,6 +5,8 @@ request must have that pin moved, and pass without the unmerged library, before 
 ``features/agents/runs`` writes the table.
 """
 
+from msgspec import field
+
 from bot.basics.record import Record
 from bot.basics.vocabulary import Index, Instant, IssueId, ItemState, PinStage, RepoId, TextId
 from bot.record.pins import KeptPin
@@ -39,7 +41,7 @@ class CommitResult(Record):
     profile: str
     siblings: tuple[tuple[RepoId, str], ...] = ()
     """The repositories that lay beside the checkout, each with its commit."""
-    stand_ins: tuple[UsedUnmergedLibrary, ...] = ()
+    unmerged_libraries: tuple[UsedUnmergedLibrary, ...] = field(default=(), name="stand_ins")
     only_in_workspace: bool = False
     """Whether the tests passed only in the agent's workspace, since even the base fails in a fresh checkout."""
     moved_from: str = ""
@@ -116,14 +118,14 @@ def are_old_pins_accepted(pull: IssueId, state: State) -> bool:
 
 def is_pinning_finished(pull: IssueId, result: CommitResult, state: State) -> bool:
     """Return whether the commit of ``result`` may merge with its pins. Each request decides anew on kept ones."""
-    return not result.stand_ins and (not result.kept_pins or are_old_pins_accepted(pull, state))
+    return not result.unmerged_libraries and (not result.kept_pins or are_old_pins_accepted(pull, state))
 
 
 def may_fail_for_old_pins(pull: IssueId, state: State) -> bool:
     """Return whether the head of ``pull`` may need code that only its unmerged libraries had, and that CI lacks."""
     head = state.head_commits.get(pull, "")
     own_result = find_commit_result(pull, head, state)
-    return bool(own_result.stand_ins if own_result else list_unmerged_libraries(pull, head, state))
+    return bool(own_result.unmerged_libraries if own_result else list_unmerged_libraries(pull, head, state))
 
 
 def find_result_with_unmerged_libraries(pull: IssueId, head: str, state: State) -> CommitResult | None:
@@ -139,21 +141,21 @@ def find_result_with_unmerged_libraries(pull: IssueId, head: str, state: State) 
 
 def find_last_result_with_unmerged_libraries(pull: IssueId, state: State) -> CommitResult | None:
     newest_first = reversed(get_pull_tests(pull, state).results)
-    return next((result for result in newest_first if result.stand_ins), None)
+    return next((result for result in newest_first if result.unmerged_libraries), None)
 
 
 def list_unmerged_libraries(pull: IssueId, head: str, state: State) -> tuple[UsedUnmergedLibrary, ...]:
     """List the unmerged libraries without which ``head`` has not passed yet."""
     result = find_result_with_unmerged_libraries(pull, head, state)
-    return result.stand_ins if result else ()
+    return result.unmerged_libraries if result else ()
 
 
 def list_unmoved_pins(pull: IssueId, head: str, state: State) -> tuple[LibraryPin, ...]:
     """List the pins that a new request to merge ``head`` is about, also those that the running one has kept."""
     own_result = find_commit_result(pull, head, state)
-    has_moved_all = own_result is not None and not (own_result.stand_ins or own_result.kept_pins)
+    has_moved_all = own_result is not None and not (own_result.unmerged_libraries or own_result.kept_pins)
     result = None if has_moved_all else find_last_result_with_unmerged_libraries(pull, state)
-    return tuple(unmerged_library.pin for unmerged_library in result.stand_ins) if result else ()
+    return tuple(unmerged_library.pin for unmerged_library in result.unmerged_libraries) if result else ()
 
 
 def find_pin_obstacle(pull: IssueId, head: str, state: State) -> PinObstacle | None:
@@ -189,4 +191,4 @@ def find_pin_stage(pull: IssueId, head: str, state: State) -> PinStage | None:
 def find_pin_result(pull: IssueId, state: State) -> CommitResult | None:
     """Return the newest result of ``pull`` if it had no unmerged libraries. It says which pins have moved or stayed."""
     results = get_pull_tests(pull, state).results
-    return results[-1] if results and not results[-1].stand_ins else None
+    return results[-1] if results and not results[-1].unmerged_libraries else None

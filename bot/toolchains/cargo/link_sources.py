@@ -23,7 +23,7 @@ def refuse_lost_sources(request: LinkRequest, unmerged_library: UnmergedLibrary)
     files = request.files
     in_root = {path: files.texts.get(path, "") for path in _SETTINGS_FILES}
     repeated = [setting for _, setting in _iter_settings(in_root)]
-    settled = {other.pin.package for other in request.stand_ins}
+    settled = {other.pin.package for other in request.unmerged_libraries}
     lost = [
         source
         for source, setting in _iter_settings(unmerged_library.library.settings)

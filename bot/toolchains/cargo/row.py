@@ -71,12 +71,12 @@ class Cargo(Toolchain):
         return find_declared_pins((dependency for crate in crates for dependency in crate.dependencies), library)
 
     def prepare_link(self, request: LinkRequest) -> Link:
-        for unmerged_library in request.stand_ins:
+        for unmerged_library in request.unmerged_libraries:
             if refusal := refuse_lost_sources(request, unmerged_library):
                 return Link(commands=(refusal,), may_lose_sources=True)
         # Unlike `[patch]`, this override leaves the lock file alone, and accepts any version.
         # cargo warns if the library's dependencies have changed, but it fetches them.
-        folders = json.dumps(sorted({unmerged_library.folder.name for unmerged_library in request.stand_ins}))
+        folders = json.dumps(sorted({unmerged_library.folder.name for unmerged_library in request.unmerged_libraries}))
         return Link(files={"../.cargo/config.toml": f"paths = {folders}\n"})
 
     def prepare_moves(self, request: MoveRequest) -> PinMove:

@@ -17,7 +17,7 @@ def refuse_lost_sources(request: LinkRequest, unmerged_library: UnmergedLibrary)
     """Return a command that fails if the link would fetch a namesake, and else none."""
     project = (*read_modules(request.files).values(), read_file(request.files, WORKSPACE_FILE))
     settled = {entry.module for file in project for entry in file.replacements}
-    settled |= {other.pin.package for other in request.stand_ins}
+    settled |= {other.pin.package for other in request.unmerged_libraries}
     # The name of a module of the library's own repository leads to that repository.
     settled |= map_offered_modules(unmerged_library.library.files).keys()
     # A module lists all that it needs, also through other modules.

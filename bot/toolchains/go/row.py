@@ -81,7 +81,7 @@ class Go(Toolchain):
         return _find_pins([required], ModuleFile(), library)
 
     def prepare_link(self, request: LinkRequest) -> Link:
-        for unmerged_library in request.stand_ins:
+        for unmerged_library in request.unmerged_libraries:
             if refusal := refuse_lost_sources(request, unmerged_library):
                 return Link(commands=(refusal,), may_lose_sources=True)
         modules = read_modules(request.files)
@@ -90,7 +90,7 @@ class Go(Toolchain):
         settings = workspace if workspace.others else modules.get(".", workspace)
         libraries = [
             read_file(unmerged_library.library.files, posixpath.join(unmerged_library.pin.folder, MANIFEST))
-            for unmerged_library in request.stand_ins
+            for unmerged_library in request.unmerged_libraries
         ]
         versions = [file.get_value("go") for file in (workspace, *modules.values(), *libraries)]
         lines = [f"go {max(_FIRST_GO_WITH_WORKSPACES, *versions, key=read_go_version)}"]
@@ -99,7 +99,7 @@ class Go(Toolchain):
         lines += (f"use {_quote(request.tree / folder)}" for folder in modules)
         linked = {
             unmerged_library.pin.package: unmerged_library.folder / unmerged_library.pin.folder
-            for unmerged_library in request.stand_ins
+            for unmerged_library in request.unmerged_libraries
         }
         lines += (f"replace {module} => {_quote(folder)}" for module, folder in linked.items())
         for entry in workspace.replacements:

@@ -44,22 +44,18 @@ def prepare_script_link(
     version of a package, as the script expects them.
     """
     options = list_link_options(toolchain, request.setup)
-    sources = {
-        unmerged_library.pin.package: list_named_sources(unmerged_library) for unmerged_library in request.stand_ins
-    }
+    sources = {library.pin.package: list_named_sources(library) for library in request.unmerged_libraries}
     recipes = {
-        unmerged_library.pin.package: _write_recipe(
-            unmerged_library, request.stand_ins, options, sources[unmerged_library.pin.package]
-        )
-        for unmerged_library in request.stand_ins
+        library.pin.package: _write_recipe(library, request.unmerged_libraries, options, sources[library.pin.package])
+        for library in request.unmerged_libraries
     }
     builds = {
-        unmerged_library.pin.package: _prepare_build(unmerged_library, request.stand_ins, recipes)
-        for unmerged_library in request.stand_ins
+        library.pin.package: _prepare_build(library, request.unmerged_libraries, recipes)
+        for library in request.unmerged_libraries
     }
     unmerged_libraries = [
-        {**recipes[unmerged_library.pin.package], "exceptions": list_exceptions(unmerged_library.pin)}
-        for unmerged_library in request.stand_ins
+        {**recipes[library.pin.package], "exceptions": list_exceptions(library.pin)}
+        for library in request.unmerged_libraries
     ]
     of_others = [source for named in sources.values() for source in named if source.packages not in recipes]
     # If the project turns out to have these registries, a check needs no archive.
@@ -82,35 +78,35 @@ def prepare_script_link(
 
 
 def _write_recipe(
-    unmerged_library: UnmergedLibrary,
+    library: UnmergedLibrary,
     unmerged_libraries: Sequence[UnmergedLibrary],
     options: Iterable[str],
     sources: Sequence[Source],
 ) -> Table:
-    """Return what the script must know to build ``unmerged_library``."""
-    steps = prepare_build_steps(unmerged_library, unmerged_libraries)
+    """Return what the script must know to build ``library``."""
+    steps = prepare_build_steps(library, unmerged_libraries)
     return {
-        "name": unmerged_library.pin.package,
-        "packageName": get_text(read_manifest(unmerged_library.package_files), "name"),
-        "folder": f"../{unmerged_library.folder.name}",
-        "subfolder": unmerged_library.pin.folder,
+        "name": library.pin.package,
+        "packageName": get_text(read_manifest(library.package_files), "name"),
+        "folder": f"../{library.folder.name}",
+        "subfolder": library.pin.folder,
         "installFolder": steps.install_folder,
         "buildFolders": steps.build_folders,
         "needs": steps.needs,
         "options": [option for option in options if _BUILD_OPTION_PATTERN.match(option)],
-        "archiveFolder": locate_build(unmerged_library.pin.package),
+        "archiveFolder": locate_build(library.pin.package),
         "sources": [asdict(source) for source in sources],
         "buildRegistries": [asdict(source) for source in choose_build_registries(sources)],
     }
 
 
 def _prepare_build(
-    unmerged_library: UnmergedLibrary, unmerged_libraries: Sequence[UnmergedLibrary], recipes: Mapping[str, Table]
+    library: UnmergedLibrary, unmerged_libraries: Sequence[UnmergedLibrary], recipes: Mapping[str, Table]
 ) -> Build:
-    needs = prepare_build_steps(unmerged_library, unmerged_libraries).needs
+    needs = prepare_build_steps(library, unmerged_libraries).needs
     return Build(
-        files=_list_script_files([recipes[package] for package in (unmerged_library.pin.package, *needs)]),
-        command=("node", _SCRIPT, "build", unmerged_library.pin.package),
+        files=_list_script_files([recipes[package] for package in (library.pin.package, *needs)]),
+        command=("node", _SCRIPT, "build", library.pin.package),
         needs=tuple(needs),
     )
 

@@ -113,7 +113,7 @@ class Npm(Toolchain):
 
         members = read_workspace_members(request.files)
         link = prepare_script_link(self, request, members, list_exceptions=list_exceptions)
-        for unmerged_library in request.stand_ins:
+        for unmerged_library in request.unmerged_libraries:
             if refusal := _refuse_override(request.files, unmerged_library.pin.package):
                 return replace(link, commands=build_refusal(refusal))
         return link

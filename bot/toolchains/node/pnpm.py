@@ -110,7 +110,7 @@ class Pnpm(Toolchain):
 
         members = read_members(request.files, read_settings(request.files).get("packages"))
         link = prepare_script_link(self, request, members, list_exceptions=list_exceptions)
-        for unmerged_library in request.stand_ins:
+        for unmerged_library in request.unmerged_libraries:
             if refusal := _refuse_override(request.files, unmerged_library.pin.package):
                 return replace(link, commands=build_refusal(refusal))
         return link

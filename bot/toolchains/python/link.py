@@ -46,7 +46,7 @@ def prepare_python_link(
     ``requirements`` are those of the project, and ``locked`` has the name and version of each exact pin.
     """
     pins = {(name, version) for name, version in locked if parse_version(version)}
-    linked = {unmerged_library.pin.package for unmerged_library in request.stand_ins}
+    linked = {unmerged_library.pin.package for unmerged_library in request.unmerged_libraries}
     sources = choose_sources(request, requirements, uses_uv=environment.uses_uv)
     of_others = [source for named in sources.named.values() for source in named if source.packages not in linked]
     only_checks_indexes = request.is_like_pins and all(source.packages == ALL_PACKAGES for source in of_others)
@@ -58,7 +58,7 @@ def prepare_python_link(
         "is_in_tree": environment.is_in_tree,
         "siblings": [
             _describe_sibling(unmerged_library, origins, sources, requirements)
-            for unmerged_library in request.stand_ins
+            for unmerged_library in request.unmerged_libraries
         ],
         "locked": _list_locked_requirements(pins, linked),
         "install_commands": installs,
@@ -97,7 +97,7 @@ def _describe_origins(
                 request, unmerged_library, from_indexes, uses_uv=uses_uv
             ),
         }
-        for unmerged_library in request.stand_ins
+        for unmerged_library in request.unmerged_libraries
     }
 
 
@@ -120,7 +120,7 @@ def _describe_sources(request: LinkRequest, sources: SourceChoices, *, uses_uv: 
     adds_indexes = uses_uv and not request.is_like_pins
     return {
         "sourced": sorted(sources.sourced),
-        "index_options": list_index_options(request.files, request.stand_ins) if adds_indexes else [],
+        "index_options": list_index_options(request.files, request.unmerged_libraries) if adds_indexes else [],
         "source_options": sources.options,
         "source_constraints": sources.constraints,
         "held": sorted(sources.held),

@@ -36,9 +36,9 @@ class SourceChoices(Struct):
 def choose_sources(request: LinkRequest, requirements: Collection[Requirement], *, uses_uv: bool) -> SourceChoices:
     """Return how the link honours the sources of the project, whose ``requirements`` are given, and of its siblings."""
     known = {(item.name, item.address, item.wanted) for item in requirements if item.address}
-    linked = {unmerged_library.pin.package for unmerged_library in request.stand_ins}
+    linked = {unmerged_library.pin.package for unmerged_library in request.unmerged_libraries}
     spec = SourceChoices(held=set(_read_sources(request.files)))
-    for unmerged_library in request.stand_ins:
+    for unmerged_library in request.unmerged_libraries:
         spec.named[unmerged_library.pin.package] = list_named_sources(
             unmerged_library, linked | {name for name, _, _ in known}
         )

@@ -86,7 +86,7 @@ class BuildBench:
         siblings = [*self.siblings.values()]
         pinned = await list_sibling_pins(self.parts.profile, "acme/app", files, siblings)
         linked = Surroundings(files, siblings, pinned, GitDependencies(GitHost.of("https://example.test/acme/app")))
-        return replace(linked, stand_ins=(), local_builds=pinned) if as_local_builds else linked
+        return replace(linked, unmerged_libraries=(), local_builds=pinned) if as_local_builds else linked
 
     async def check_tests_pass(self) -> None:
         run = await self.tester.run(self.target, await self.gather())

@@ -142,7 +142,7 @@ async def test_failed_build_is_a_failed_link_and_stops_a_checkout_with_local_bui
     failure = (await bench.tester.run(bench.target, await bench.gather())).set_up_failure
 
     assert failure.is_link
-    assert failure.has_stand_ins
+    assert failure.has_unmerged_libraries
     assert "no compiler" in failure.output
     with pytest.raises(BuildFailed):
         async with bench.tester.check_out(bench.target, await bench.gather(as_local_builds=True)):
@@ -302,7 +302,7 @@ async def test_check_before_a_move_fails_if_only_the_stand_in_brings_an_index(be
     await bench.check_tests_pass()
     surroundings = await bench.gather()
 
-    failure = await check_library_sources(bench.tester, bench.target, surroundings, surroundings.stand_ins)
+    failure = await check_library_sources(bench.tester, bench.target, surroundings, surroundings.unmerged_libraries)
 
     assert failure.is_for_namesake
 

@@ -114,6 +114,6 @@ async def test_rehearsal_moves_a_locked_pin_only_if_it_asks_for_the_branch_of_th
         await merge(plan)
 
         (tests,) = MERGE_TESTS.of(plan.lab.stage.run.bot.state).values()
-        assert [pin.fate for pin in tests[-1].rehearsal.pins] == [fate]
+        assert [pin.fate for pin in tests[-1].test_install.pins] == [fate]
         # The list had shown the rehearsal from before the change of the base.
         assert plan.is_merged(LIBRARY_PULL) == plan.is_merged(APP_PULL) == (fate is PinFate.MOVES)

@@ -110,13 +110,15 @@ class ScriptedRepository:
     async def fetch_siblings(self, issues, *, only_merged=False):
         return [row if only_merged else replace(row, commit="unmerged") for row in self.siblings]
 
-    async def gather_surroundings(self, parts, repository, remote, commit, siblings, *, with_stand_ins=True):
-        stand_ins = [SimpleNamespace(sibling=row) for row in siblings if with_stand_ins]
-        rows = tuple(SimpleNamespace(id=2, commit=row.commit, stands_in_for=with_stand_ins) for row in siblings)
+    async def gather_surroundings(self, parts, repository, remote, commit, siblings, *, with_unmerged_libraries=True):
+        unmerged_libraries = [SimpleNamespace(sibling=row) for row in siblings if with_unmerged_libraries]
+        rows = tuple(
+            SimpleNamespace(id=2, commit=row.commit, stands_in_for=with_unmerged_libraries) for row in siblings
+        )
         return SimpleNamespace(
             files=ProjectFiles(),
             siblings=siblings,
-            stand_ins=stand_ins,
+            unmerged_libraries=unmerged_libraries,
             served_copies=(),
             local_builds=(),
             commands_digest="commands",
@@ -133,7 +135,7 @@ class ScriptedRepository:
         name = target.commit.removeprefix("built ")
         variants = [] if tester.with_caches else [f"{name} without caches"]
         variants += [f"{name} beside {row.commit}" for row in surroundings.siblings]
-        variants += [f"{name} linked"] if surroundings.stand_ins else []
+        variants += [f"{name} linked"] if surroundings.unmerged_libraries else []
         words = self.runs.get(next((key for key in variants if key in self.runs), name), "+a +b")
         if isinstance(words, Exception):
             raise words

@@ -136,7 +136,7 @@ async def test_merge_passes_only_without_a_new_failure(session, repository, monk
     report = await run_merge_test(session, monkeypatch, **order)
 
     assert (report.outcome, report.has_old_failures, report.unchecked_commands) == reported
-    assert report.has_stand_ins == ("heads" in order)
+    assert report.has_unmerged_libraries == ("heads" in order)
 
 
 @pytest.mark.parametrize(
@@ -194,7 +194,11 @@ async def test_merge_with_stand_ins_passes_only_if_it_also_does_with_moved_pins(
     report = await run_merge_test(session, monkeypatch, has_unmoved_pins=True, keeps_pins="keeps_pins" in scene)
 
     expected = PinTestInstall(has_failed=outcome == "failed", do_old_pins_pass=do_old_pins_pass)
-    assert (report.outcome, report.rehearsal, session.pushes) == (outcome, None if outcome == "fault" else expected, [])
+    assert (report.outcome, report.test_install, session.pushes) == (
+        outcome,
+        None if outcome == "fault" else expected,
+        [],
+    )
 
 
 async def test_remembered_failure_of_the_base_excuses_no_merge(session, repository, monkeypatch, tmp_path):

@@ -32,7 +32,7 @@ REFUSAL = SetUpFailure(ProjectCommand(("link",)), "link", "it failed", NAMESAKE_
 OTHER_FAILURE = replace(REFUSAL, output="No solution")
 UNPROVEN = SetUpFailure(ProjectCommand(("install",)), "install", "it failed")
 FAILED_PROPOSAL = SuiteRun((CommandRun.from_unproven_set_up(UNPROVEN),))
-NO_SIBLINGS = Surroundings(files=ProjectFiles(), siblings=(), stand_ins=(), dependencies=None)
+NO_SIBLINGS = Surroundings(files=ProjectFiles(), siblings=(), unmerged_libraries=(), dependencies=None)
 
 
 @pytest.fixture
@@ -65,7 +65,7 @@ async def test_check_fails_if_a_link_with_only_the_sources_of_the_pins_does(
 
     assert await source_check.check_library_sources(tester, HEAD, NO_SIBLINGS, pinned) == failure
 
-    linked = [(call.args[1].stand_ins, call.args[1].links_like_pins) for call in set_up.call_args_list]
+    linked = [(call.args[1].unmerged_libraries, call.args[1].links_like_pins) for call in set_up.call_args_list]
     assert linked == ([(pinned, True)] if may_lose_sources else [])
 
 
@@ -83,7 +83,7 @@ async def test_probe_moves_no_pin_that_would_lose_a_source(
     monkeypatch.setattr(combination, "_lacks_release", returning(lacks_release))
     monkeypatch.setattr(CombinationBuilder, "_choose_goal", returning(None))
     monkeypatch.setattr(CombinationBuilder, "_move_pins", move_pins)
-    surroundings = replace(NO_SIBLINGS, stand_ins=[SimpleNamespace(sibling=SimpleNamespace(remote=REMOTE))])
+    surroundings = replace(NO_SIBLINGS, unmerged_libraries=[SimpleNamespace(sibling=SimpleNamespace(remote=REMOTE))])
 
     with pytest.raises(PinCommandFailed) if is_refused else nullcontext():
         await CombinationBuilder(tester, HEAD, surroundings, keeps_unreleased).build("")
@@ -97,7 +97,7 @@ async def test_library_with_another_persons_commits_moves_its_pins_without_secre
 ):
     profile = replace(tester.parts.profile, environment={"DB_PASSWORD": "plum-orchard-lantern"})
     tester = replace(tester, parts=replace(tester.parts, profile=profile))
-    library = replace(repository.siblings[0], is_unmerged=True, stand_ins=(REMOTE.id,))
+    library = replace(repository.siblings[0], is_unmerged=True, unmerged_libraries=(REMOTE.id,))
     move_pins = AsyncMock()
     monkeypatch.setattr(supply, "_has_commits_of_others", returning(is_anothers))
     monkeypatch.setattr(combination, "_add_commit", returning(library))

@@ -87,7 +87,7 @@ class CommitTested(Fact):
         PULL_TESTS.put(branch, self.item, tests, index)
 
     def describe(self, log: LogFormatter) -> str:
-        condition = " with unmerged libraries" if self.result.stand_ins else ""
+        condition = " with unmerged libraries" if self.result.unmerged_libraries else ""
         has_failures = self.result.has_old_failures or self.result.unchecked_commands
         outcome = "had no new failure" if has_failures else "passed its tests"
         return f"{log.format_item(self.item)} {outcome} at {self.result.commit[:7]}{condition}"
@@ -169,14 +169,16 @@ def add_result(earlier: tuple[CommitResult, ...], new: CommitResult) -> tuple[Co
     if same_commit and not new.moved_from:
         new = replace(new, moved_from=same_commit.moved_from, moved_pins=same_commit.moved_pins)
     # While a pin is kept, the result with its unmerged library says what a later request must move.
-    others = (result for result in earlier if result.commit != new.commit or (new.kept_pins and result.stand_ins))
+    others = (
+        result for result in earlier if result.commit != new.commit or (new.kept_pins and result.unmerged_libraries)
+    )
     results = [*others, new]
     tries = [result for result in results if new.moved_from and result.moved_from == new.moved_from]
     if len(tries) > MAX_TRIES_PER_HEAD:
         results.remove(tries[0])
     if len(results) > MAX_RESULTS_PER_PULL:
         # Without the last result that needed unmerged libraries, nothing would hold the merge.
-        last_with_unmerged_libraries = [result for result in results if result.stand_ins][-1:]
+        last_with_unmerged_libraries = [result for result in results if result.unmerged_libraries][-1:]
         results.remove(next(result for result in results if result not in last_with_unmerged_libraries))
     return tuple(results)
 

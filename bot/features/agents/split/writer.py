@@ -106,7 +106,7 @@ def render_draft(
     if brief.wish:  # only a model can meet it
         return RenderedDraft(None, DraftAuthorKind.TEMPLATE, fault, flaws=flaws)
     failure_reason = fault and explain_crew_fault(
-        fault, flaws, audience.language, is_sandbox=audience.state.is_practice, agent=finished.agent
+        fault, flaws, audience.language, is_sandbox=audience.state.is_sandbox, agent=finished.agent
     )
     if missing_bases and fault is CrewFault.NO_CHECKOUT:
         failure_reason = say.lacks_base()

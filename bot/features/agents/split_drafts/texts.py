@@ -210,4 +210,4 @@ def explain_splits(item: IssueId, audience: Audience) -> Iterator[str]:
 
 @render_message.register
 def _render_plan_feedback_needs_model(message: PlanFeedbackNeedsModel, audience: Audience) -> str:
-    return TEXTS[audience.language].feedback_needs_model(is_practice=audience.state.is_practice)
+    return TEXTS[audience.language].feedback_needs_model(is_sandbox=audience.state.is_sandbox)

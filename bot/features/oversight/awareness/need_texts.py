@@ -118,7 +118,7 @@ def _describe_item_entry(entry: Entry, audience: Audience, language: Language, b
         text = texts.pin(item=item, words=words or "")
     elif entry.rule is NeedKind.REPAIR:
         name = str(audience.render_short_name(_find_run_target(entry.turns[0].item, audience)))
-        text = texts.repair(item=item, name=name, profile=entry.turns[0].profile, is_sandbox=state.is_practice)
+        text = texts.repair(item=item, name=name, profile=entry.turns[0].profile, is_sandbox=state.is_sandbox)
         text = leave_to_machine_owner(text, audience, language)
     elif entry.rule is NeedKind.STALLED:
         text = describe_equal_turns(entry.turns, audience, language)

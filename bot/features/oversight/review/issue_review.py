@@ -164,7 +164,7 @@ def describe_test_result(result: CommitResult | None, audience: Audience) -> Pas
     if result is None:
         return None
     repositories = audience.state.repositories
-    packages = {stand_in.pin.repo: stand_in.pin.package for stand_in in result.stand_ins}
+    packages = {stand_in.pin.repo: stand_in.pin.package for stand_in in result.unmerged_libraries}
     siblings = [
         SiblingCommit(str(repositories[repo].snapshot.name), commit, packages.get(repo))
         for repo, commit in result.siblings

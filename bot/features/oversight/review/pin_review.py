@@ -37,7 +37,7 @@ def describe_pins(
             replace(side_effect, words=strip_markdown(side_effect.words, keeps_backticks=keeps_backticks))
             for side_effect in side_effects
         ),
-        changes=requested.rehearsal.changes if requested.rehearsal and reader.may_see_names(pull) else (),
+        changes=requested.test_install.changes if requested.test_install and reader.may_see_names(pull) else (),
     )
 
 
@@ -47,5 +47,5 @@ def foresee_pins(pull: IssueId, listed: Sequence[IssueId], audience: Audience) -
     if merge := find_merge_request(pull, audience.state):
         _, requested = merge
         if requested.stage is MergeStage.WAITING:
-            return replace(requested, rehearsal=foreseen.rehearsal)
+            return replace(requested, test_install=foreseen.test_install)
     return foreseen

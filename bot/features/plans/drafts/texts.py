@@ -79,7 +79,7 @@ def _render_draft_comment(message: DraftProposed, audience: Audience) -> str:
         why=explain_crew_fault(
             draft.fault,
             language=audience.language,
-            is_sandbox=audience.state.is_practice,
+            is_sandbox=audience.state.is_sandbox,
             agent=_read_asked_profile(draft, audience),
             is_split=False,
         ),
@@ -223,7 +223,7 @@ def explain_crew_fault(
     ``agent`` is the profile that was asked, if that is known.
     """
     texts = TEXTS[language]
-    why = texts.why_failed(fault=fault.value, is_practice=is_sandbox, agent=agent, is_split=is_split)
+    why = texts.why_failed(fault=fault.value, is_sandbox=is_sandbox, agent=agent, is_split=is_split)
     return texts.with_flaws(why=why, flaws=[texts.flaw_name(flaw=flaw) for flaw in flaws]) if flaws else why
 
 
@@ -239,7 +239,7 @@ def _render_draft_failed(message: DraftFailed, audience: Audience) -> str:
             most=MAX_CHOSEN_REPOSITORIES,
             is_public=is_public,
             nearest=nearest,
-            is_practice=audience.state.is_practice,
+            is_sandbox=audience.state.is_sandbox,
         )
     reason = message.trouble
     if message.fault:
@@ -247,7 +247,7 @@ def _render_draft_failed(message: DraftFailed, audience: Audience) -> str:
             message.fault,
             message.flaws,
             audience.language,
-            is_sandbox=audience.state.is_practice,
+            is_sandbox=audience.state.is_sandbox,
             agent=message.agent,
             is_split=message.purpose is DraftPurpose.SPLIT,
         )

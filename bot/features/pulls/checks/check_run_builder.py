@@ -198,7 +198,9 @@ def _list_affected_items(inbound: Inbound, changes: DecisionChanges) -> Iterator
     for table in (WAIVERS, MERGE_QUEUE_ENTRIES):
         yield from table.find_changed_keys(before, after)
     for pull in PULL_TESTS.find_changed_keys(before, after):
-        if any(result.stand_ins for state in (before, after) for result in get_pull_tests(pull, state).results):
+        if any(
+            result.unmerged_libraries for state in (before, after) for result in get_pull_tests(pull, state).results
+        ):
             yield pull
     yield from (pull for pull in BRANCHES.find_changed_keys(before, after) if pull in after.head_commits)
     for origin in window.find_changed_keys(before.statements, after.statements):

@@ -76,7 +76,7 @@ def _describe_fault(report: ReportMergeTest) -> str | None:
     """Describe a fault that the test commands do not show, if ``report`` has one."""
     if report.is_script_outdated:
         return "would not give what its script makes of the base now"
-    if report.rehearsal and report.rehearsal.has_failed:
+    if report.test_install and report.test_install.has_failed:
         return "fails once its pins have moved, that is, with the new versions of its libraries"
     if report.outcome in ("passed", "no-command") and report.proof and report.proof.files and report.proof.files.broken:
         return "leaves a new fault in a file"
@@ -139,12 +139,12 @@ class _MergeTestRun:
             outcome=outcome,
             files=self._merger.files[0],
             siblings=tuple(self._merger.files[1:]),
-            has_stand_ins=self._has_unmerged_libraries,
+            has_unmerged_libraries=self._has_unmerged_libraries,
             has_old_failures=self._accepted.has_old_failures,
             unchecked_commands=self._accepted.merge_gaps,
             new_failures=tuple(name[:MAX_COMMAND_CHARS] for name in self._new_failures[:MAX_NAMED_FAILURES]),
             new_failure_count=len(self._new_failures),
-            rehearsal=self._test_install,
+            test_install=self._test_install,
             tried_locks=self._tried_locks,
             proof=proof and clean_proof(proof, self._parts.gather_secrets(repository=self._job.repository).mask),
             is_script_outdated=self._is_script_outdated,
@@ -177,9 +177,9 @@ class _MergeTestRun:
             base.remote,
             commit,
             [await self._merger.add_unmerged_work(sibling) for sibling in siblings],
-            with_stand_ins=with_unmerged_libraries,
+            with_unmerged_libraries=with_unmerged_libraries,
         )
-        self._has_unmerged_libraries = bool(surroundings.stand_ins)
+        self._has_unmerged_libraries = bool(surroundings.unmerged_libraries)
         base = await supply_local_files(parts, base, commit, surroundings.siblings)
         target = CheckoutTarget(name_test_checkout(job.number), base.branch, commit, base)
         before_plan = partial(prepare_base_before_plan, parts, base, self._tester.log, dict(job.commits_before_plan))
@@ -200,7 +200,7 @@ class _MergeTestRun:
         if judgement.run.set_up_failure or judgement.comparison.new_failures:
             self._new_failures = judgement.name_new_failures()
             return "failed"
-        if surroundings.stand_ins and job.has_unmoved_pins:
+        if surroundings.unmerged_libraries and job.has_unmoved_pins:
             test_install_run = PinTestInstallRun(
                 judge, job.tried_locks, keeps_pins=job.keeps_pins, awaits_pins=job.awaits_pins
             )

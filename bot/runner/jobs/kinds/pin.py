@@ -194,7 +194,7 @@ class _PinJobRun:
     async def _gather_without_unmerged_libraries(self, commit: str) -> Surroundings:
         base = self._head.base
         return await gather_surroundings(
-            self._parts, base.repository, base.remote, commit, self._siblings, with_stand_ins=False
+            self._parts, base.repository, base.remote, commit, self._siblings, with_unmerged_libraries=False
         )
 
     async def _gather_with_unmerged_libraries(self) -> Surroundings:

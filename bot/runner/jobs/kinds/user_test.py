@@ -75,7 +75,7 @@ async def _test_dependent(job: DependentTestJob, tester: CommitTester) -> Report
     base = await supply_local_files(parts, base, siblings=(*libraries, *siblings))
     target = CheckoutTarget(_CHECKOUT_NAME, base.branch, base.commit, base)
     linked = await gather_surroundings(parts, dependent.repository, dependent.remote, dependent.commit, libraries)
-    failure = await check_library_sources(tester, target, linked, linked.stand_ins)
+    failure = await check_library_sources(tester, target, linked, linked.unmerged_libraries)
     if failure and failure.is_for_namesake:
         name = "a source that the library names, and this user lacks"
         return ReportDependentTest("failed", files=tuple(merger.files), new_failures=(name,), new_failure_count=1)
@@ -95,7 +95,7 @@ async def _test_dependent(job: DependentTestJob, tester: CommitTester) -> Report
     return ReportDependentTest(
         outcome="failed" if failures else "passed",
         files=tuple(merger.files),
-        has_stand_ins=bool(surroundings.stand_ins),
+        has_unmerged_libraries=bool(surroundings.unmerged_libraries),
         unchecked_commands=() if failures else judgement.unchecked_commands,
         new_failures=tuple(name[:MAX_COMMAND_CHARS] for name in failures[:MAX_NAMED_FAILURES]),
         new_failure_count=len(failures),
@@ -119,7 +119,7 @@ async def _surround_with_libraries(
         dependent.remote,
         dependent.commit,
         [*copies.values()],
-        with_stand_ins=job.has_unmoved_pins,
+        with_unmerged_libraries=job.has_unmoved_pins,
     )
     projects = [
         (copy.remote, await read_project_files(copy.clone.git, copy.commit)) for copy in (dependent, *libraries)
@@ -132,7 +132,7 @@ async def _surround_with_libraries(
         dependencies = await serve_scratch_merge(parts, dependencies, library, as_branches=branches)
     surroundings = replace(surroundings, dependencies=dependencies)
     reached = {copy.id for copy in surroundings.served_copies} | {
-        row.sibling.remote.id for row in surroundings.stand_ins
+        row.sibling.remote.id for row in surroundings.unmerged_libraries
     }
     reached &= {library.remote.id for library in libraries}
     # A test with the old library would pass, and prove nothing.

@@ -151,7 +151,7 @@ def test_views_offer_no_repair_of_a_fork_or_a_bot(head, author, is_offered):
 @pytest.mark.parametrize(("is_merging", "is_due"), [(False, False), (True, True)])
 def test_pin_that_a_repair_has_left_moves_only_for_a_request_to_merge(is_merging, is_due):
     stand_in = UsedUnmergedLibrary(LibraryPin(WEB, "npm", "web", PinKind.RELEASE), ())
-    tests = PullTests((CommitResult("head", "base", "coder", stand_ins=(stand_in,)),))
+    tests = PullTests((CommitResult("head", "base", "coder", unmerged_libraries=(stand_in,)),))
     merge = (MERGE_REQUESTS, PULL, MergeRequest(ANNA, NOW, (RequestedPull(PULL, "head", "main"),)))
     state = build_pull_state((AGENT_RUNS, PULL, Run(NOW)), (PULL_TESTS, PULL, tests), *[merge] * is_merging)
     state.head_commits = state.head_commits.set(PULL, "head")

@@ -110,7 +110,7 @@ def test_chain_moves_only_while_its_library_needs_no_person_and_no_long_ci(note,
 
 
 def word_wait(language, kind, obstacle, *, has_token=False, closest=""):
-    names = {"profile": "kilo", "has_token": has_token, "closest": closest, "is_practice": False}
+    names = {"profile": "kilo", "has_token": has_token, "closest": closest, "is_sandbox": False}
     return TEXTS[language].job_wait(kind=kind, obstacle=obstacle.value, **names)
 
 

@@ -18,7 +18,7 @@ from bot.features.pulls.merging.request.repair_advice import is_in_repair, may_o
 from bot.features.pulls.merging.texts import describe_stage, lay_out_note
 from bot.lab.sandbox import acts
 from bot.state.feature_tables.merges import MergeStage, RequestedPull
-from tests.features.agents.orders.harness import SCRIPT, OrderHarness
+from tests.features.agents.recurring_changes.harness import SCRIPT, OrderHarness
 from tests.features.agents.repairs.persons_harness import PULL, Desk
 from tests.features.agents.runs.run_harness import NUMBER, WAZAA, RunHarness
 from tests.features.agents.runs.waits_harness import read_brief
@@ -138,7 +138,7 @@ def test_turn_in_a_practice_names_no_command_that_starts_the_real_installation(c
     assert STARTS_REAL_ECOS.search(render_turn(turn, view(harness), language))
 
     audience = view(harness)
-    audience.state.app = replace(audience.state.app, is_practice=True)
+    audience.state.app = replace(audience.state.app, is_sandbox=True)
     assert not STARTS_REAL_ECOS.search(render_turn(turn, audience, language))
 
 

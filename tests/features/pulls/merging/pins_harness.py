@@ -22,14 +22,16 @@ def make_upgrade(package):
     return PackageChange(package, "1.0", "index", is_removed=True), PackageChange(package, "2.0", "index")
 
 
-def store_rehearsal(state, rehearsal, pull=APP, library=LIB, *, obstacle=None, **pin_fields):
+def store_rehearsal(state, test_install, pull=APP, library=LIB, *, obstacle=None, **pin_fields):
     """Say that ``library`` stood in for a pin of ``pull``, and return that pin."""
     head = state.head_commits.get(pull, HEAD)
     pin = replace(LibraryPin(library.repo, "uv", "shop-lib", PinKind.RELEASE), **pin_fields)
-    result = CommitResult(head, "base", "coder", stand_ins=(UsedUnmergedLibrary(pin, (library,)),))
+    result = CommitResult(head, "base", "coder", unmerged_libraries=(UsedUnmergedLibrary(pin, (library,)),))
     PULL_TESTS.put(state, pull, PullTests((result,), obstacle), 1)
-    if rehearsal:
-        outcome = MergeTestOutcome.FAILED if rehearsal.has_failed else MergeTestOutcome.PASSED
-        test = MergeTest(outcome, (MergedFiles(pull.repo, ("base", head)),), has_stand_ins=True, rehearsal=rehearsal)
+    if test_install:
+        outcome = MergeTestOutcome.FAILED if test_install.has_failed else MergeTestOutcome.PASSED
+        test = MergeTest(
+            outcome, (MergedFiles(pull.repo, ("base", head)),), has_unmerged_libraries=True, test_install=test_install
+        )
         MERGE_TESTS.put(state, pull, (test,), 1)
     return pin

@@ -282,7 +282,7 @@ LIBRARY_PIN = LibraryPin(LIB.repo, "uv", "lib", PinKind.COMMIT)
 
 
 def use_stand_in(desk):
-    result = CommitResult(HEAD, TIP, "kilo", stand_ins=(UsedUnmergedLibrary(LIBRARY_PIN, (LIB,)),))
+    result = CommitResult(HEAD, TIP, "kilo", unmerged_libraries=(UsedUnmergedLibrary(LIBRARY_PIN, (LIB,)),))
     desk.put(PULL_TESTS, APP, PullTests((result,)))
     desk.state.head_commits = desk.state.head_commits.set(APP, HEAD)
 

@@ -120,7 +120,7 @@ RESULTS = {
     "user has moved": ({}, [make_test(files=(MergedFiles(APP.repo, (NEW,)), LIBRARY_FILES))], "waiting"),
     "library has moved": ({}, [make_test(files=(USER_FILES, MergedFiles(LIB.repo, (NEW, HEAD))))], "waiting"),
     "without the library": ({}, [make_test(files=(USER_FILES,))], "waiting"),
-    "with stand-ins": ({}, [make_test(has_stand_ins=True)], "waiting"),
+    "with stand-ins": ({}, [make_test(has_unmerged_libraries=True)], "waiting"),
     "no command": ({}, [make_test("no-command")], "checks-failed"),
     "gap": ({}, [make_test(unchecked_commands=LINT)], "checks-failed"),
     "named gap": ({"gap": MergeTestGap(LINT)}, [make_test(unchecked_commands=LINT)], None),

@@ -45,13 +45,13 @@ WAITS = {
 }
 
 
-@pytest.mark.parametrize(("rehearsal", "more", "waits"), **list_rows(WAITS))
-def test_pull_request_waits_for_its_pins_if_it_must_or_is_asked_to(rehearsal, more, waits):
+@pytest.mark.parametrize(("test_install", "more", "waits"), **list_rows(WAITS))
+def test_pull_request_waits_for_its_pins_if_it_must_or_is_asked_to(test_install, more, waits):
     state = CannedDesk().state
-    pulls = [pin(LIB), pin(APP, pins=(store_rehearsal(state, rehearsal, **more),))]
-    assert [(row.rehearsal, row.awaits_pins) for row in decide_pins(pulls, state)] == [
+    pulls = [pin(LIB), pin(APP, pins=(store_rehearsal(state, test_install, **more),))]
+    assert [(row.test_install, row.awaits_pins) for row in decide_pins(pulls, state)] == [
         (None, False),
-        (rehearsal, waits),
+        (test_install, waits),
     ]
     assert [row.awaits_pins for row in decide_pins(pulls, state, wait_for_pins=True)] == [False, True]
 
@@ -63,12 +63,12 @@ SPREADS = {
 }
 
 
-@pytest.mark.parametrize(("rehearsals", "waiting"), **list_rows(SPREADS))
-def test_waiting_spreads_over_what_was_tried_together(rehearsals, waiting):
+@pytest.mark.parametrize(("test_installs", "waiting"), **list_rows(SPREADS))
+def test_waiting_spreads_over_what_was_tried_together(test_installs, waiting):
     state = CannedDesk().state
     pulls = [
-        pin(pull, pins=(store_rehearsal(state, rehearsal, pull),), dependents=(SITE, OTHER) if pull == APP else ())
-        for pull, rehearsal in zip((APP, SITE, OTHER), rehearsals, strict=True)
+        pin(pull, pins=(store_rehearsal(state, test_install, pull),), dependents=(SITE, OTHER) if pull == APP else ())
+        for pull, test_install in zip((APP, SITE, OTHER), test_installs, strict=True)
     ]
     assert {row.pull for row in decide_pins(pulls, state) if row.awaits_pins} == waiting
 
@@ -82,7 +82,7 @@ def request_after_new_rehearsal(shown_rehearsal, new_rehearsal, *, is_old_client
     shown = ShownPull(row.item, row.head, row.base, trial=None if is_old_client else row.trial)
     calls = RecordingCalls(desk.state, desk.send, NOW)
     asyncio.run(request_merge(calls, ANNA, APP, desk.audience, RequestMerge(row.item, (shown,))))
-    return calls.submitted[0].request.pulls[0].rehearsal
+    return calls.submitted[0].request.pulls[0].test_install
 
 
 NEWS = {
@@ -116,10 +116,10 @@ def make_tried_plan():
     desk.start_checks()
     library = desk.get_item_id(FIRST)
     changes = (NEW_SOURCE, *make_upgrade("<i>six"))
-    rehearsal = make_rehearsal(
+    test_install = make_rehearsal(
         "release", old_pins_pass=True, library=library, changes=changes, stale_files=("Dockerfile",)
     )
-    store_rehearsal(desk.state, rehearsal, desk.get_item_id(SECOND), library)
+    store_rehearsal(desk.state, test_install, desk.get_item_id(SECOND), library)
     return desk
 
 

@@ -34,7 +34,7 @@ PINS = (LibraryPin(LIB.repo, "uv", "lib", PinKind.COMMIT), LibraryPin(OTHER.repo
 UNITS = PackageChange("units", "2.0", "registry", "hash")
 LIBRARY = PackageChange("lib", MERGE, "git", "hash")
 SHOWN = PinTestInstall(changes=(UNITS, PackageChange("lib", "", "renamed", has_new_source=True)), do_old_pins_pass=True)
-PINNED = pin(APP, pins=PINS, rehearsal=SHOWN)
+PINNED = pin(APP, pins=PINS, test_install=SHOWN)
 CHANGES = {
     "as shown": (UNITS, True),
     "later release": (replace(UNITS, version="2.1"), False),
@@ -79,7 +79,7 @@ def make_desk(requested=PINNED, **library_pull):
             common = [commit for commit in history if commit in other_history]
             answers[f"lib/compare/{first}...{second}"] = {"merge_base_commit": {"sha": common[-1]}}
     desk = CannedDesk(requested, answers=answers)
-    stood_in = CommitResult(HEAD, TIP, "kilo", stand_ins=(UsedUnmergedLibrary(PINS[0], (LIB,)),))
+    stood_in = CommitResult(HEAD, TIP, "kilo", unmerged_libraries=(UsedUnmergedLibrary(PINS[0], (LIB,)),))
     desk.put(PULL_TESTS, APP, PullTests((stood_in, CommitResult(NEW, TIP, "kilo", moved_from=HEAD))))
     return desk
 
@@ -98,7 +98,7 @@ COMMITS = {
 @pytest.mark.parametrize(("commit", "library_pull", "is_covered"), **list_rows(COMMITS))
 def test_pin_must_name_the_merge_or_a_descendant_on_the_default_branch(commit, library_pull, is_covered, was_shown):
     changes = (replace(LIBRARY, version=commit),)
-    requested = replace(PINNED, rehearsal=PinTestInstall(changes=changes) if was_shown else None)
+    requested = replace(PINNED, test_install=PinTestInstall(changes=changes) if was_shown else None)
     desk = make_desk(requested, **library_pull)
     assert asyncio.run(are_changes_covered(changes, requested, desk.state, desk.send)) is is_covered
 
@@ -122,13 +122,13 @@ def test_only_go_may_name_the_merge_by_its_tag(toolchain, tagged, is_covered):
     assert asyncio.run(are_changes_covered(changes, requested, desk.state, desk.send)) is is_covered
 
 
-@pytest.mark.parametrize(("rehearsal", "next_move"), [(SHOWN, AnnouncedCommit(NEW)), (None, stop("new-commit"))])
-def test_commit_with_a_package_that_nobody_saw_stops_the_merge(rehearsal, next_move, monkeypatch):
+@pytest.mark.parametrize(("test_install", "next_move"), [(SHOWN, AnnouncedCommit(NEW)), (None, stop("new-commit"))])
+def test_commit_with_a_package_that_nobody_saw_stops_the_merge(test_install, next_move, monkeypatch):
     async def read_diff(*_):
         return {LIBRARY, UNITS}
 
     monkeypatch.setattr("bot.features.pulls.merging.predicting.fact_reader.fetch_package_changes", read_diff)
-    assert make_desk(replace(PINNED, rehearsal=rehearsal)).judge(APP) == next_move
+    assert make_desk(replace(PINNED, test_install=test_install)).judge(APP) == next_move
 
 
 UNMOVABLE = (TriedPin(LIB.repo, "lib", PinFate.UNMOVABLE),)
@@ -136,10 +136,10 @@ NEW_REHEARSALS = {
     "the same": ({}, {}, None),
     "fewer changes": ({"changes": ()}, {}, None),
     "further package": ({"changes": (replace(UNITS, package="more"),)}, {}, ("more",)),
-    "none was shown": ({"changes": (UNITS,)}, {"rehearsal": None}, ("units",)),
+    "none was shown": ({"changes": (UNITS,)}, {"test_install": None}, ("units",)),
     "further library": ({"pins": (TriedPin(APP.repo, "more", PinFate.MOVES),)}, {}, ("more",)),
     "pin cannot move": ({"pins": UNMOVABLE}, {}, ("lib",)),
-    "that was shown": ({"pins": UNMOVABLE}, {"rehearsal": replace(SHOWN, pins=UNMOVABLE)}, None),
+    "that was shown": ({"pins": UNMOVABLE}, {"test_install": replace(SHOWN, pins=UNMOVABLE)}, None),
     "pin from a registry": ({"pins": (TriedPin(OTHER.repo, "other", PinFate.RELEASE),)}, {}, None),
     "release is needed now": ({"do_old_pins_pass": False}, {}, ()),
     "the request waits anyway": ({"do_old_pins_pass": False}, {"awaits_pins": True}, None),
@@ -158,6 +158,6 @@ def test_new_rehearsal_stops_the_merge_if_it_finds_what_the_list_did_not_show(fo
 )
 def test_first_rehearsal_stops_the_merge_if_it_needs_a_release_that_a_library_would_not_wait_for(library, stops):
     hold = judge_new_test_install(
-        PinTestInstall(do_old_pins_pass=False), replace(PINNED, rehearsal=None), [pin(**library)]
+        PinTestInstall(do_old_pins_pass=False), replace(PINNED, test_install=None), [pin(**library)]
     )
     assert bool(hold) is stops

@@ -55,8 +55,8 @@ FATES = {
 }
 
 
-def plan(desk, rehearsal, **more):
-    return decide_pins([pin(APP, pins=(store_rehearsal(desk.state, rehearsal, **more),))], desk.state)[0]
+def plan(desk, test_install, **more):
+    return decide_pins([pin(APP, pins=(store_rehearsal(desk.state, test_install, **more),))], desk.state)[0]
 
 
 def render_comment(desk, message):
@@ -64,12 +64,12 @@ def render_comment(desk, message):
     return message.render(audience)
 
 
-@pytest.mark.parametrize(("rehearsal", "more", "words"), **list_rows(FATES))
-def test_list_announces_the_fate_of_each_pin(rehearsal, more, words):
+@pytest.mark.parametrize(("test_install", "more", "words"), **list_rows(FATES))
+def test_list_announces_the_fate_of_each_pin(test_install, more, words):
     desk = CannedDesk()
-    requested = plan(desk, rehearsal, **more)
+    requested = plan(desk, test_install, **more)
     assert words in announce_pins(requested, PinReader(desk.audience, Language.ENGLISH))
-    assert words not in announce_pins(requested, PinReader(desk.audience, Language.FRENCH)) or rehearsal.has_failed
+    assert words not in announce_pins(requested, PinReader(desk.audience, Language.FRENCH)) or test_install.has_failed
 
 
 def test_list_cuts_only_plain_upgrades_and_the_review_shows_all(capsys):

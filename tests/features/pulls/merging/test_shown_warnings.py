@@ -36,13 +36,13 @@ def test_another_commit_comment_or_finding_is_another_warning():
         ([replace(PINNED, head="new")], [WEAKENED]),
         ([PINNED], [Finding(FindingKind.UNANSWERED, ISSUE, version="1")]),
         ([PINNED], [Finding(FindingKind.UNANSWERED, ISSUE, version="2")]),
-        ([replace(PINNED, rehearsal=PinTestInstall(stale_files=("a.txt",)))], []),
-        ([replace(PINNED, rehearsal=PinTestInstall(stale_files=("b.txt",)))], []),
+        ([replace(PINNED, test_install=PinTestInstall(stale_files=("a.txt",)))], []),
+        ([replace(PINNED, test_install=PinTestInstall(stale_files=("b.txt",)))], []),
     ]
     audience = Audience(build_state(), lambda _: None, "")
     keys = [key for pulls, findings in lists for key in list_warning_keys(pulls, findings, audience)]
     assert len(keys) == len(set(keys)) == len(lists)
-    assert list_warning_keys([replace(PINNED, rehearsal=PinTestInstall())], [], audience) == set()
+    assert list_warning_keys([replace(PINNED, test_install=PinTestInstall())], [], audience) == set()
 
 
 def test_review_shows_each_of_many_warnings_that_it_marks_as_shown():

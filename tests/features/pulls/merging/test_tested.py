@@ -193,7 +193,7 @@ def test_pass_counts_only_while_base_sibling_and_head_stay_and_never_with_stand_
         desk.move_base(moved)
         assert desk.send_report(report)
         desk.settle()
-    desk.report("passed", has_stand_ins=True)
+    desk.report("passed", has_unmerged_libraries=True)
     desk.start_checks(FIRST)
     desk.report("passed")
 

@@ -65,7 +65,7 @@ TESTS = {
     "could not run": ([make_test("fault")], "test-fault"),
     "had no command": ([make_test("no-command")], "test-fault"),
     "base fails too": ([make_test("base-fails")], "test-fault"),
-    "with stand-ins": ([make_test(has_stand_ins=True)], "test-due"),
+    "with stand-ins": ([make_test(has_unmerged_libraries=True)], "test-due"),
     "on another base": ([make_test(files=(MergedFiles(LIB.repo, (NEW, HEAD)),))], "test-due"),
     "with another sibling": ([make_test(files=(FILES, MergedFiles(APP.repo, (NEW,))))], "test-due"),
     "with old failures": ([make_test(has_old_failures=True)], None),
@@ -218,9 +218,9 @@ REHEARSALS = {
     "none": ([], "test-due"),
     "by a runner that tries no pins": ([make_test()], None),
     "earlier, without a rehearsal": ([make_test(entry=EARLIER)], "test-due"),
-    "earlier rehearsal": ([make_test(entry=EARLIER, rehearsal=PinTestInstall())], None),
-    "failed rehearsal": ([make_test("failed", rehearsal=PinTestInstall(has_failed=True))], "pins-failed"),
-    "rehearsal with news": ([make_test(rehearsal=PinTestInstall(needs_review=True))], "pins-changed"),
+    "earlier rehearsal": ([make_test(entry=EARLIER, test_install=PinTestInstall())], None),
+    "failed rehearsal": ([make_test("failed", test_install=PinTestInstall(has_failed=True))], "pins-failed"),
+    "rehearsal with news": ([make_test(test_install=PinTestInstall(needs_review=True))], "pins-changed"),
 }
 
 
@@ -229,8 +229,8 @@ def test_dependent_is_tested_with_its_stand_in_and_its_moved_pins_before_its_lib
     desk = CannedDesk(pin(APP), pin(announced_test=PLAN))
     desk.link(LIB, APP)
     stand_in = UsedUnmergedLibrary(LibraryPin(APP.repo, "uv", "app", PinKind.COMMIT), (APP,))
-    desk.put(PULL_TESTS, LIB, PullTests((replace(RESULT, base=NEW, stand_ins=(stand_in,)),)))
-    desk.put(MERGE_TESTS, LIB, tuple(replace(test, has_stand_ins=True) for test in tests))
+    desk.put(PULL_TESTS, LIB, PullTests((replace(RESULT, base=NEW, unmerged_libraries=(stand_in,)),)))
+    desk.put(MERGE_TESTS, LIB, tuple(replace(test, has_unmerged_libraries=True) for test in tests))
     hold = asyncio.run(judge_merge_test(desk.make_candidate(1), desk.send))
     assert (hold and hold.note.cause) == cause
 
@@ -240,7 +240,7 @@ def test_head_needs_its_pins_moved_until_it_has_passed_without_stand_ins(head, s
     unknown_pull = IssueId(APP.repo, 404)
     stand_in = UsedUnmergedLibrary(LibraryPin(APP.repo, "uv", "app", PinKind.COMMIT), (unknown_pull,))
     desk = CannedDesk()
-    desk.put(PULL_TESTS, LIB, PullTests((replace(RESULT, commit="first", stand_ins=(stand_in,)), RESULT)))
+    desk.put(PULL_TESTS, LIB, PullTests((replace(RESULT, commit="first", unmerged_libraries=(stand_in,)), RESULT)))
     assert find_pin_stage(LIB, head, desk.state) is stage
 
 
@@ -250,7 +250,7 @@ def test_head_needs_its_pins_moved_until_it_has_passed_without_stand_ins(head, s
 )
 def test_kept_pin_is_settled_only_for_a_request_that_does_not_wait_for_it(request_fields, is_settled):
     stand_in = UsedUnmergedLibrary(LibraryPin(APP.repo, "uv", "app", PinKind.RELEASE), ())
-    results = (replace(RESULT, stand_ins=(stand_in,)),)
+    results = (replace(RESULT, unmerged_libraries=(stand_in,)),)
     desk = CannedDesk(pin(**request_fields))
     desk.put(PULL_TESTS, LIB, PullTests(add_result(results, replace(RESULT, kept_pins=(KeptPin(APP.repo, "app"),)))))
     desk.state.head_commits = desk.state.head_commits.set(LIB, HEAD)

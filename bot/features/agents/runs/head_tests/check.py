@@ -110,7 +110,7 @@ def render_tests_check(pull: IssueId, commit: str, result: HeadResult, audience:
         outcome=result.outcome.value,
         name=str(name),
         has_agent=may_ask_agent(pull, audience.state),
-        is_practice=audience.state.is_practice,
+        is_sandbox=audience.state.is_sandbox,
     )
     is_pending = result.outcome is HeadOutcome.PENDING
     run = CheckRun(

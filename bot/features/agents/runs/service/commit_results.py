@@ -29,7 +29,7 @@ def build_commit_result(
         base=passed.base,
         profile=caller.holder.agent,
         siblings=tuple({RepoId(sibling.id): sibling.commit for sibling in siblings}.items()),
-        stand_ins=tuple(filter(None, map(_build_unmerged_library, siblings))),
+        unmerged_libraries=tuple(filter(None, map(_build_unmerged_library, siblings))),
         only_in_workspace=passed.only_in_workspace,
         has_old_failures=passed.has_old_failures,
         unchecked_commands=unchecked,

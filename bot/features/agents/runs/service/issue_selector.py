@@ -122,7 +122,7 @@ class IssueSelector:
         work = backlog.get_work_view(caller)
         if is_preview and params.together is not None:
             work = WorkModel(build_preview_state(caller, params), work.sees, caller.ports.now())
-        self.joint_runs = SharedRunLookup(work)
+        self.shared_runs = SharedRunLookup(work)
         self._has_shared_runs = bool(SHARED_RUNS.of(work.state))
         repos = None if caller.works == caller.sees else caller.works
         self._selection = ItemFilter(repos, only=self.issue)
@@ -179,7 +179,7 @@ class IssueSelector:
             return []
         # The board keeps each status, while the lookup would compute those of all issues anew.
         selected_issues = self._backlog.sort_items(self._caller, self.plan, self._selection)
-        return self.joint_runs.list_startable_blocked_issues({*selected_issues.list_with_status(WorkStatus.BLOCKED)})
+        return self.shared_runs.list_startable_blocked_issues({*selected_issues.list_with_status(WorkStatus.BLOCKED)})
 
     def _should_delay_retest(self, item: IssueId, plan: IssueId) -> bool:
         """Return whether the repair of ``item`` would only run the tests again, while more commits are about
@@ -200,7 +200,7 @@ class IssueSelector:
         return any(
             not self.find_skip_reason(issue)
             for issue in (*(rank.item for rank in ready), *self._startable_blocked_issues, *earlier_repairs)
-            if issue.repo in repos and self.joint_runs.find_plan(issue) == plan
+            if issue.repo in repos and self.shared_runs.find_plan(issue) == plan
         )
 
     @cached_property
@@ -213,7 +213,7 @@ class IssueSelector:
 
     def find_skip_reason(self, item: IssueId) -> TurnCause | None:
         """Return the reason why this slot cannot start ``item`` now, or None if it can."""
-        plan = self.joint_runs.find_plan(item)
+        plan = self.shared_runs.find_plan(item)
         pull = find_repairable_pull(self._caller, item) if item in self._issues_to_repair else None
         if not self.has_turn_at(item, pull):
             return TurnCause.RESERVED

@@ -18,7 +18,7 @@ def add_test_install(
     test: MergeTest, report: ReportMergeTest, calls: Calls, caller: Caller, pull: IssueId
 ) -> tuple[MergeTest, list[Text]]:
     """Return ``test`` with the test install of ``report`` within its limits, and the texts that it needs."""
-    if (test_install := report.rehearsal) is None:
+    if (test_install := report.test_install) is None:
         return test, []
     test_install = replace(
         test_install,
@@ -30,15 +30,15 @@ def add_test_install(
         stale_files=tuple(clean_record(path, str) for path in test_install.stale_files[:MAX_STALE_FILES]),
     )
     if report.tried_locks == LockPatches():
-        return replace(test, rehearsal=test_install), []
+        return replace(test, test_install=test_install), []
     text = calls.build_text(json.dumps(to_plain(report.tried_locks)), pull)
     agent = "" if caller.for_terminal else caller.holder.agent
-    return replace(test, rehearsal=test_install, tried_locks=text.id, remote_agent=agent), [text]
+    return replace(test, test_install=test_install, tried_locks=text.id, remote_agent=agent), [text]
 
 
 def read_tried_locks(pull: IssueId, caller: Caller) -> LockPatches:
     """Return the lock files of the last test install of ``pull``, if the runner of ``caller`` may install from them."""
-    test = next((test for test in reversed(list_finished_tests(pull, caller.state)) if test.rehearsal), None)
+    test = next((test for test in reversed(list_finished_tests(pull, caller.state)) if test.test_install), None)
     if test is None or test.tried_locks is None:
         return LockPatches()
     # A lock file says which code is installed, so one token must not choose it for another's machine.

@@ -56,7 +56,7 @@ async def list_siblings(caller: Caller, params: siblings.ListSiblings) -> siblin
                 id=sibling_repo,
                 branch=branches.get(sibling_repo, ""),
                 pull_requests=tuple(numbers[-MAX_PULLS_PER_SIBLING:]),
-                stand_ins=_list_stood_in_repos(caller, [IssueId(sibling_repo, number) for number in numbers]),
+                unmerged_libraries=_list_stood_in_repos(caller, [IssueId(sibling_repo, number) for number in numbers]),
             )
     return siblings.SiblingRepositories(tuple(allowed.values()), tuple(withheld))
 

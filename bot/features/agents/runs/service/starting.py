@@ -288,7 +288,7 @@ class AttemptStarter:
             plan=selector.issue or selector.plan,
             skills=selector.checker.runner.skills,
         )
-        if pull is None and (plan := selector.joint_runs.find_plan(item)):
+        if pull is None and (plan := selector.shared_runs.find_plan(item)):
             call = replace(call, joint=plan, basis=tuple(list_unmerged_prerequisites(item, caller.build_work_model())))
         return replace(call, need=need, question=texts[0].id if texts else None), texts
 

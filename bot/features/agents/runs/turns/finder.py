@@ -62,10 +62,10 @@ class TurnFinder:
 
     def __init__(self, work: WorkModel, live: LiveFacts) -> None:
         self.work = work
-        self.joint_runs = SharedRunLookup(work)
+        self.shared_runs = SharedRunLookup(work)
         self._state = work.state
         self._live = live
-        self._starts = StartTurnFinder(work, live, self.joint_runs)
+        self._starts = StartTurnFinder(work, live, self.shared_runs)
 
     @cached_property
     def asked_work(self) -> set[IssueId]:
@@ -75,7 +75,7 @@ class TurnFinder:
     def find_turn(self, item: IssueId) -> Turn:
         """Return whose turn it is at the open ``item``, and why."""
         turn = self._find_own_turn(item)
-        if turn.cause is TurnCause.REVIEW and self.joint_runs.find_plan(item) in self.growing_plans:
+        if turn.cause is TurnCause.REVIEW and self.shared_runs.find_plan(item) in self.growing_plans:
             return replace(turn, cause=TurnCause.JOINED)
         if turn.cause is TurnCause.WORKFLOWS and find_approval_subject(item, self.work) in self._plans_awaiting_diffs:
             return replace(turn, cause=TurnCause.LATER_WORKFLOWS)
@@ -105,7 +105,7 @@ class TurnFinder:
         plans = {plan for plan in PLAN_FEEDBACK.of(self._state) if may_grow_by_plan_feedback(plan, self._state)}
         plans |= self.items_being_filed.intersection(member.plan for member in members.values())
         for issue in self.asked_work:
-            plan = members[issue].plan if issue in members else self.joint_runs.find_plan(issue)
+            plan = members[issue].plan if issue in members else self.shared_runs.find_plan(issue)
             if plan and plan not in plans and self._will_add_commit(issue):
                 plans.add(plan)
         return plans
@@ -142,7 +142,7 @@ class TurnFinder:
         reasons = self.work.explain_status(item).reasons
         if not reasons and self._is_being_split(item):
             return Turn(item, TurnCause.CATCHING_UP)  # Until its first part is linked, a plan looks like work.
-        shared_run_plan = self.joint_runs.find_plan(item)
+        shared_run_plan = self.shared_runs.find_plan(item)
         if not reasons or (shared_run_plan and can_begin_in_shared_run(item, shared_run_plan, self.work)):
             return self._find_start_turn(item)
         kinds = {reason.why for reason in reasons}

@@ -86,7 +86,7 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
         reasons=render_reasons(reasons, audience.render_item_link, language, audience.words),
         in_thread=audience.where is not None,
         can_drop=bool(is_dropped_work and turn.pull and can_drop_take_out(named_item, turn.pull, audience.state)),
-        is_sandbox=audience.state.is_practice,
+        is_sandbox=audience.state.is_sandbox,
         **read_fault_names(fault, audience),
     )
     return leave_to_machine_owner(text, audience, language) if turn.cause in _CAUSES_FOR_MACHINE_OWNER else text

@@ -145,7 +145,7 @@ def render_intro_without_issues(split_draft: RenderedDraft, audience: Audience) 
             split_draft.fault,
             split_draft.flaws,
             audience.language,
-            is_sandbox=audience.state.is_practice,
+            is_sandbox=audience.state.is_sandbox,
             agent=split_draft.agent,
         )
         if split_draft.fault

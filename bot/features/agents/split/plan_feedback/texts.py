@@ -100,7 +100,7 @@ def _render_outcome(feedback: PlanFeedback, audience: Audience, language: Langua
         stage="planning" if feedback.is_with_planner else feedback.stage.value,
         why=feedback.fault
         and explain_crew_fault(
-            feedback.fault, feedback.flaws, language, is_sandbox=audience.state.is_practice, agent=feedback.agent
+            feedback.fault, feedback.flaws, language, is_sandbox=audience.state.is_sandbox, agent=feedback.agent
         ),
         sent=join_names(item for item in feedback.recipients if item not in (*feedback.pending, *feedback.missed)),
         pending=join_names(feedback.pending),

@@ -53,7 +53,7 @@ def render_preflight(preflight: Preflight, language: Language, *, is_sandbox: bo
         warnings=warnings[:MAX_WARNINGS],
         more=len(warnings[MAX_WARNINGS:]),
         results=[*dict.fromkeys(results)],
-        is_practice=is_sandbox,
+        is_sandbox=is_sandbox,
     )
     return str(note).strip()
 

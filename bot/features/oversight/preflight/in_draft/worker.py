@@ -176,4 +176,4 @@ def _render_note(preflight: Preflight, plan: IssueId, context: WorkerContext) ->
     if repository is None or not preflight.repositories:
         return None
     audience = Audience(context.state, context.words, context.pages, repository.snapshot)
-    return render_preflight(preflight, audience.language, is_sandbox=context.state.is_practice)
+    return render_preflight(preflight, audience.language, is_sandbox=context.state.is_sandbox)

@@ -232,7 +232,7 @@ def _check_agents(
         yield PreflightObstacle(Problem.OTHER_VERSION)
         return
     if not connected:
-        yield PreflightObstacle(Problem.NO_AGENT, detail=SANDBOX_COMMAND if caller.state.is_practice else "")
+        yield PreflightObstacle(Problem.NO_AGENT, detail=SANDBOX_COMMAND if caller.state.is_sandbox else "")
         return
     state = caller.state
     allowed = set[RepoId]()

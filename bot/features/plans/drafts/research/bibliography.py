@@ -57,7 +57,7 @@ async def build_bibliography(text: str, domain: str, library: PaperLibrary, lang
         domain=domain,
         new=[*map(_format_paper, suggestions)],
         away=[service.value for service in search.failed_services],
-        stand_ins=library.settings.uses_fakes,
+        is_simulated=library.settings.uses_fakes,
     )
     has_news = any(check.status is not ReferenceStatus.NOT_CHECKED for check in checks) if checks else unparsed
     return Bibliography(str(section_text), search.failed_services, not (suggestions or has_news))

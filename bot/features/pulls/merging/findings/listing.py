@@ -251,7 +251,7 @@ def _list_observed(scope: MergeScope, audience: Audience) -> Iterator[Finding]:
 
 def _list_new_sources(pulls: Iterable[RequestedPull]) -> Iterator[Finding]:
     for requested in pulls:
-        if requested.rehearsal and any(change.has_new_source for change in requested.rehearsal.changes):
+        if requested.test_install and any(change.has_new_source for change in requested.test_install.changes):
             yield Finding(FindingKind.NEW_SOURCE, requested.pull)
 
 

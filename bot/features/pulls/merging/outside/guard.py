@@ -73,7 +73,7 @@ async def _find_current_test(
             continue
         if test.gap and test.gap.outcome:  # The runner may not even have got the files.
             return test
-        if (has_unmoved_pins or not test.has_stand_ins) and await files.matches(test):
+        if (has_unmoved_pins or not test.has_unmerged_libraries) and await files.matches(test):
             return test
     return None
 

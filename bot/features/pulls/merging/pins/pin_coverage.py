@@ -25,7 +25,7 @@ def judge_new_test_install(
     """
     if test_install is None:
         return None
-    shown = requested.rehearsal or PinTestInstall()
+    shown = requested.test_install or PinTestInstall()
     names = [change.package for change in list_unshown_changes(test_install.changes, requested)]
     # Even without a test install, the list says which pins need a release.
     releases = {pin.package for pin in requested.pins if pin.kind is PinKind.RELEASE}
@@ -50,7 +50,7 @@ def judge_new_test_install(
 
 def list_unshown_changes(changes: Collection[PackageChange], requested: RequestedPull) -> list[PackageChange]:
     """List the ``changes`` that were not shown, and are no other version of a library from its own source. Pure."""
-    shown = set(requested.rehearsal.changes if requested.rehearsal else ())
+    shown = set(requested.test_install.changes if requested.test_install else ())
     pins = {pin.package: pin for pin in requested.pins}
 
     def is_library_version(change: PackageChange) -> bool:
@@ -131,7 +131,7 @@ async def _is_on_branch(commit: str, branch: str, remote: RemoteRepository) -> b
 async def fetch_needed_merges(pull: IssueId, library: RepoId, state: State, remote: RemoteRepository) -> list[str]:
     """Fetch the commits with which the work that last stood in for ``pull`` was merged into ``library``."""
     result = find_last_result_with_unmerged_libraries(pull, state)
-    unmerged_libraries = result.stand_ins if result else ()
+    unmerged_libraries = result.unmerged_libraries if result else ()
     merges = []
     for number in sorted(
         {needed.number for used in unmerged_libraries for needed in used.pulls if needed.repo == library}

@@ -24,7 +24,7 @@ MAX_NAMES_IN_THREAD = 40
 def list_pin_repos(pull: IssueId, state: State) -> set[RepoId]:
     """List the repositories from whose files the names about the pins of ``pull`` may come."""
     results = get_pull_tests(pull, state).results
-    libraries = {unmerged_library.pin.repo for result in results for unmerged_library in result.stand_ins}
+    libraries = {unmerged_library.pin.repo for result in results for unmerged_library in result.unmerged_libraries}
     return {pull.repo, *libraries} if libraries else set()
 
 
@@ -58,7 +58,7 @@ def list_pin_side_effects(
     requested: RequestedPull, reader: PinReader, *, in_full: bool = False
 ) -> tuple[PinSideEffect, ...]:
     """List what the move does besides moving the pins. Only a list ``in_full`` has every plain upgrade."""
-    test_install = requested.rehearsal or PinTestInstall()
+    test_install = requested.test_install or PinTestInstall()
     say = reader.say
     name = str(get_issue_ref(reader.audience.state, requested.pull))
     side_effects: list[PinSideEffect] = []

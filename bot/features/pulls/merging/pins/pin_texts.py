@@ -33,10 +33,10 @@ def announce_pins(requested: RequestedPull, reader: PinReader, *, despite_checks
     state = audience.state
     if not any(audience.can_name_repo(pin.repo) for pin in requested.pins):
         return Markdown("")
-    if requested.rehearsal and requested.rehearsal.has_failed:
+    if requested.test_install and requested.test_install.has_failed:
         return reader.say.trial_failed(name=str(get_issue_ref(state, requested.pull)))
     sentences = [*_announce_fates(requested, reader)]
-    if requested.rehearsal is None and not find_obstacle_for_person(requested, state):
+    if requested.test_install is None and not find_obstacle_for_person(requested, state):
         announced_test = requested.announced_test
         has_test = not (
             despite_checks or requested.despite_checks or announced_test.untested or announced_test.comes_late

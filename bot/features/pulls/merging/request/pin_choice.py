@@ -20,7 +20,7 @@ def decide_pins(
 ) -> tuple[RequestedPull, ...]:
     """Return ``pulls``, each with its last test install, and with whether it waits for the pins that need a person."""
     tried = {
-        requested.pull: replace(requested, rehearsal=find_last_test_install(requested.pull, requested.head, state))
+        requested.pull: replace(requested, test_install=find_last_test_install(requested.pull, requested.head, state))
         for requested in pulls
     }
     old_pins_pass = {pull: do_old_pins_pass(requested, state) for pull, requested in tried.items()}
@@ -53,7 +53,7 @@ def list_unforced_waits(pulls: Sequence[RequestedPull], state: State) -> set[Iss
 
 def list_pin_fates(requested: RequestedPull, state: State) -> list[TriedPin]:
     """List what becomes of each pin, as far as that is known. An indirect one counts only if a runner has found it."""
-    fates = [*requested.rehearsal.pins] if requested.rehearsal else []
+    fates = [*requested.test_install.pins] if requested.test_install else []
     tried = {pin.repo for pin in fates}
     obstacle = find_obstacle_for_person(requested, state)
     held = obstacle.libraries if obstacle else ()
@@ -67,7 +67,7 @@ def list_pin_fates(requested: RequestedPull, state: State) -> list[TriedPin]:
 
 def may_keep_pins(requested: RequestedPull, state: State) -> bool:
     """Return whether a pin is expected to need a person, and the request would not wait for it."""
-    has_failed = requested.rehearsal is not None and requested.rehearsal.has_failed
+    has_failed = requested.test_install is not None and requested.test_install.has_failed
     return not (requested.awaits_pins or has_failed) and any(
         pin.needs_person for pin in list_pin_fates(requested, state)
     )
@@ -77,7 +77,7 @@ def do_old_pins_pass(requested: RequestedPull, state: State) -> bool | None:
     """Return whether the tests pass if the pins that need a person stay, or None if no such pin is known."""
     if obstacle := find_obstacle_for_person(requested, state):
         return obstacle.do_old_pins_pass
-    return requested.rehearsal.do_old_pins_pass if requested.rehearsal else None
+    return requested.test_install.do_old_pins_pass if requested.test_install else None
 
 
 def find_obstacle_for_person(requested: RequestedPull, state: State) -> PinObstacle | None:
@@ -91,7 +91,7 @@ def find_obstacle_for_person(requested: RequestedPull, state: State) -> PinObsta
 
 def digest_side_effects(requested: RequestedPull, state: State) -> str:
     """Return a digest of what a person must have seen of the test install. It is empty if the pins simply move."""
-    test_install = requested.rehearsal
+    test_install = requested.test_install
     if test_install is None:
         return ""
     side_effects = (

@@ -17,7 +17,7 @@ def explain_job_wait(wait: JobWait, audience: Audience, language: Language) -> M
         profile=wait.profile or "PROFILE",
         has_token=is_run_with_token(wait.profile, audience.state),
         closest=wait.closest,
-        is_practice=audience.state.is_practice,
+        is_sandbox=audience.state.is_sandbox,
     )
 
 

@@ -76,7 +76,7 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
             break  # Only a new test can answer a known failure.
         if has_test_install_on_other_branch(test, (other.pull for other in unmerged), state):
             continue
-        if (unmerged or not test.has_stand_ins) and await outlook.matches(test):
+        if (unmerged or not test.has_unmerged_libraries) and await outlook.matches(test):
             if await _may_excuse_harm_of_plan(test, candidate, send):
                 continue
             return (
@@ -84,7 +84,7 @@ async def judge_merge_test(candidate: MergeCandidate, send: Send, base_commit: s
                 or known_stop
                 or _judge_gap(test.gap, announced_test.gap)
                 or _judge_doubts(test, announced_test)
-                or judge_new_test_install(test.rehearsal, requested, unmerged)
+                or judge_new_test_install(test.test_install, requested, unmerged)
             )
     if not announced_test.profile and await _may_skip_file_check(candidate, outlook):
         return None
@@ -128,7 +128,7 @@ def _judge_doubts(test: MergeTest, announced_test: AnnouncedMergeTest) -> Halt |
 def judge_outcome(test: MergeTest) -> Halt | None:
     """Return the stop after a test that has failed, or has met a conflict."""
     if test.outcome is MergeTestOutcome.FAILED:
-        cause = MergeCause.PINS_FAILED if test.rehearsal else MergeCause.TEST_FAILED
+        cause = MergeCause.PINS_FAILED if test.test_install else MergeCause.TEST_FAILED
         note = MergeNote(cause, failures=test.failures)
         if test.missed_base:
             note = replace(note, items=(test.missed_base.pull,), missed_base=test.missed_base.branch)
@@ -181,7 +181,7 @@ def _list_valid_tests(candidate: MergeCandidate) -> Iterator[MergeTest]:
         test = MergeTest(
             outcome=MergeTestOutcome.PASSED,
             files=(own_files, *siblings),
-            has_stand_ins=bool(result.stand_ins),
+            has_unmerged_libraries=bool(result.unmerged_libraries),
             has_old_failures=result.has_old_failures,
             unchecked_commands=result.unchecked_commands,
             commands_digest=result.commands_digest,
@@ -202,7 +202,7 @@ def _is_lasting_pass(test: MergeTest, candidate: MergeCandidate) -> bool:
     is_excuse_new = test.unrequested_at is not None and candidate.request.at - test.unrequested_at < MAX_AGE_OF_EXCUSE
     if test.has_old_failures and not is_excuse_new:
         return False
-    if test.has_stand_ins and test.rehearsal is None:
+    if test.has_unmerged_libraries and test.test_install is None:
         return False
     are_commands_known = bool(test.commands_digest and announced_test.commands_digest)
     return not are_commands_known or test.commands_digest == announced_test.commands_digest

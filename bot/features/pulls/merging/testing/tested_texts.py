@@ -32,7 +32,7 @@ def announce_test(
         return say.untested_announced(
             why=announced_test.untested.value,
             is_comment=audience.where is not None,
-            is_practice=audience.state.is_practice,
+            is_sandbox=audience.state.is_sandbox,
         )
     if not announced_test.profile:
         return Markdown("")

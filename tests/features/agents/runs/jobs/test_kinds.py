@@ -43,7 +43,7 @@ async def test_agent_gets_no_review_of_a_plan_that_it_cannot_see():
 @pytest.mark.parametrize("is_under_repair", [False, True])
 def test_no_pin_moves_while_an_agent_repairs_its_pull_request(is_under_repair):
     stand_in = UsedUnmergedLibrary(LibraryPin(WEB, "uv", "web", PinKind.COMMIT), ())
-    result = CommitResult("head", "base", PROFILE, stand_ins=(stand_in,))
+    result = CommitResult("head", "base", PROFILE, unmerged_libraries=(stand_in,))
     claim = Claim(SLOT, TOKEN, LASTING, NOW, pull=PULL if is_under_repair else None)
     state = build_state((PULL_TESTS, PULL, PullTests((result,))), (CLAIMS, ISSUE, claim))
     state.head_commits = state.head_commits.set(PULL, "head")

@@ -49,7 +49,7 @@ pytestmark = pytest.mark.anyio
 REQUEST_ENTRY = 50
 LIBRARY_PULL = WEB_ISSUE
 PIN = LibraryPin(WEB, "uv", "web", PinKind.COMMIT)
-STOOD_IN = CommitResult("head", "base", PROFILE, stand_ins=(UsedUnmergedLibrary(PIN, (LIBRARY_PULL,)),))
+STOOD_IN = CommitResult("head", "base", PROFILE, unmerged_libraries=(UsedUnmergedLibrary(PIN, (LIBRARY_PULL,)),))
 PIN_LEASE = Lease("lease", build_job(), build_taker(PROFILE))
 REPORT = ReportMergeTest(PROFILE, "acme/api#9", REQUEST_ENTRY, "passed", ReportedFiles(API, ("base", "head"), "tree"))
 
@@ -80,7 +80,7 @@ async def test_test_of_a_merge_is_stored_with_its_siblings_its_excuses_and_the_c
     report = structs.replace(
         REPORT,
         siblings=(ReportedFiles(WEB, ("library",)),),
-        has_stand_ins=True,
+        has_unmerged_libraries=True,
         has_old_failures=True,
         unchecked_commands=("lint",),
     )
@@ -89,7 +89,7 @@ async def test_test_of_a_merge_is_stored_with_its_siblings_its_excuses_and_the_c
 
     [test] = (call.test for call in kind.calls.submitted)
     assert test.files == (MergedFiles(API, ("base", "head"), "tree"), MergedFiles(WEB, ("library",)))
-    assert (test.has_stand_ins, test.has_old_failures, test.commands_digest) == (True, True, "ran")
+    assert (test.has_unmerged_libraries, test.has_old_failures, test.commands_digest) == (True, True, "ran")
     assert [command.words for command in test.unchecked_commands] == ["lint"]
     assert WEB in lease.job.repos
 
@@ -200,7 +200,7 @@ async def test_runner_may_keep_a_pin_only_for_a_request_that_does_not_wait(rows,
 async def test_lock_files_that_a_token_has_reported_go_to_no_other_agent(change, is_given):
     kind, caller, lease = await lease_merge_test()
     await kind.record_result(
-        caller, lease, structs.replace(REPORT, rehearsal=PinTestInstall(), tried_locks=LockPatches("patch"))
+        caller, lease, structs.replace(REPORT, test_install=PinTestInstall(), tried_locks=LockPatches("patch"))
     )
     [test] = (call.test for call in kind.calls.submitted)
     assert test.remote_agent == caller.holder.agent

@@ -5,7 +5,7 @@ from copy import replace
 from bot.basics.vocabulary import Permission
 from bot.lab.sandbox import acts
 from bot.runner_api import runs
-from tests.features.agents.orders.harness import OrderHarness
+from tests.features.agents.recurring_changes.harness import OrderHarness
 from tests.features.agents.runs.batch_harness import BatchHarness
 from tests.features.agents.runs.head_tests.harness import POLICY
 from tests.features.agents.runs.joint_harness import API

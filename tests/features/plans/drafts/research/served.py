@@ -24,7 +24,7 @@ class ResearchHarness:
     now = 0.0
     """The virtual time in seconds."""
     library: PaperLibrary
-    stand_ins: FakePaperServices
+    is_simulated: FakePaperServices
 
     async def sleep(self, seconds: float) -> None:
         """Advance the virtual clock instead of waiting."""
@@ -43,5 +43,5 @@ async def serve_fake_paper_services(catalogue: Sequence[Work] | None = None) -> 
         harness.library = PaperLibrary(
             PaperServices(settings, lambda: harness.now, harness.sleep).query_papers, settings
         )
-        harness.stand_ins, box.papers.catalogue = box.papers, catalogue
+        harness.is_simulated, box.papers.catalogue = box.papers, catalogue
         yield harness

@@ -38,8 +38,8 @@ async def test_paper_lookups_respect_rate_limits_and_repeats_come_from_the_cache
         assert "`Multi-Agent Systems: A Survey`" in made.text
         assert "parliament" not in made.text
         await build_bibliography(CITING, "", harness.library, Language.ENGLISH)
-        assert [status for *_, status in harness.stand_ins.seen] == [200] * 8
-        assert "mailto:ops@example.org" in harness.stand_ins.seen[0][0].headers["user-agent"]
+        assert [status for *_, status in harness.is_simulated.seen] == [200] * 8
+        assert "mailto:ops@example.org" in harness.is_simulated.seen[0][0].headers["user-agent"]
 
 
 async def test_paper_cache_is_bounded_and_expires(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -48,7 +48,7 @@ async def test_paper_cache_is_bounded_and_expires(monkeypatch: pytest.MonkeyPatc
         for title, later in (("x", 0), ("y", 0), ("x", shell.SECONDS_PER_DAY), ("x", 0), ("x", 0)):
             await harness.library.ask(PaperQuery(PaperService.ARXIV, title=title))
             harness.now += later
-        assert len(harness.stand_ins.seen) == 4
+        assert len(harness.is_simulated.seen) == 4
 
 
 @pytest.mark.long
@@ -66,22 +66,22 @@ async def test_paper_cache_is_bounded_and_expires(monkeypatch: pytest.MonkeyPatc
 )
 async def test_unavailable_paper_service_yields_not_checked_instead_of_not_found(service: str, fault: Response) -> None:
     async with serve_fake_paper_services() as harness:
-        harness.stand_ins.faults[service] = repeat(fault)
+        harness.is_simulated.faults[service] = repeat(fault)
         survey = PaperSearch(harness.library.ask)
         id_ = "2301.99999" if service == "arxiv" else "10.5555/1"
         for reference in (PaperReference("Unheard of"), PaperReference(id=id_)):
             assert (await survey.check_reference(reference)).status is ReferenceStatus.NOT_CHECKED
-        tries = sum(service in request.path for request, *_ in harness.stand_ins.seen)
+        tries = sum(service in request.path for request, *_ in harness.is_simulated.seen)
         assert tries == (1 if "retry-after" in fault.headers else shell.MAX_ATTEMPTS)
 
 
 async def test_paper_clients_wait_and_retry_after_503_and_429_responses() -> None:
     async with serve_fake_paper_services() as harness:
         other = shell.PaperServices(harness.library.settings, lambda: harness.now, harness.sleep)
-        harness.stand_ins.faults["arxiv"] = iter([Response(503, {"retry-after": "17"}, b"")])
+        harness.is_simulated.faults["arxiv"] = iter([Response(503, {"retry-after": "17"}, b"")])
         for ask in (harness.library.ask, other.query_papers):
             assert await ask(PaperQuery(PaperService.ARXIV, id="2004.05074"))
-        seen = [(at // 1000, status) for _, at, status in harness.stand_ins.seen]
+        seen = [(at // 1000, status) for _, at, status in harness.is_simulated.seen]
         assert seen == [(0, 503), (17, 200), (17, 429), (20, 200)]
 
 
@@ -106,12 +106,12 @@ async def test_arxiv_ids_are_batched_and_a_malformed_id_does_not_fail_the_others
         made = await build_bibliography(text, "", harness.library, Language.FRENCH)
         assert made.text.count("**Trouvé**") == len(ids)
         assert "Thank you to arXiv for use of its open access interoperability." in made.text
-        assert len(harness.stand_ins.seen) == 1
+        assert len(harness.is_simulated.seen) == 1
 
         text = "arXiv:1203.12345 arXiv:2301.00001 arXiv:2301.00002 arXiv:2301.99999"
         made = await build_bibliography(text, "", harness.library, Language.ENGLISH)
         assert re.findall(r"- \*\*(.*?)\*", made.text) == ["Not found", "Found", "Found", "Not found"]
-        assert [status for *_, status in harness.stand_ins.seen] == [200, 400, 400, 400, 200, 200]
+        assert [status for *_, status in harness.is_simulated.seen] == [200, 400, 400, 400, 200, 200]
 
 
 @pytest.mark.long
@@ -124,7 +124,7 @@ async def test_doi_from_an_agency_other_than_crossref_is_reported_as_registered(
         assert "(https://doi.org/10.5281/zenodo.1) is a DOI of `DataCite`" in made.text
 
         absent, busy = Response(404, {}, b"Resource not found."), Response(503, {}, b"")
-        harness.stand_ins.faults["crossref"] = chain([absent], repeat(busy))
+        harness.is_simulated.faults["crossref"] = chain([absent], repeat(busy))
         checked = await PaperSearch(harness.library.ask).check_reference(PaperReference(id="10.5281/zenodo.3"))
         assert checked.status is ReferenceStatus.NOT_CHECKED
 
@@ -152,7 +152,7 @@ async def test_search_queries_and_returned_paper_metadata_are_escaped() -> None:
     works = [Work(title, ["@anna `x"], 2020, "10.5555/a(1)"), Work("Swarms", ["B"], 2020, "x) y")]
     async with serve_fake_paper_services(works) as harness:
         await harness.library.ask(PaperQuery(PaperService.ARXIV, title='x" OR au:y&start=9'))
-        sent = harness.stand_ins.seen[0][0].query["search_query"]
+        sent = harness.is_simulated.seen[0][0].query["search_query"]
         assert sent.startswith('ti:"x or au y start 9" OR (ti:x OR ti:au')
         text = (await build_bibliography("", "swarms", harness.library, Language.ENGLISH)).text
     parts = [token for block in MarkdownIt().parse(text) for token in block.children or ()]

@@ -103,7 +103,7 @@ class DependentTestJobs(JobKind[ReportDependentTest]):
         test = MergeTest(
             outcome=MergeTestOutcome(result.outcome),
             files=files,
-            has_stand_ins=result.has_stand_ins,
+            has_unmerged_libraries=result.has_unmerged_libraries,
             unchecked_commands=unchecked,
             failures=failures if names else None,
         )

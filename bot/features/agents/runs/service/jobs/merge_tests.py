@@ -94,7 +94,9 @@ class MergeTestJobs(JobKind[types.ReportMergeTest]):
         """Return ``test`` with its base: that of the merge which waits for it, or else the one that ecos has read."""
         if due := map_due_tests(caller.state).get(pull):
             _, requested, test_request = due
-            missed = None if test.rehearsal else test_request.missed_base  # Only passed tests lead to a test install.
+            missed = (
+                None if test.test_install else test_request.missed_base
+            )  # Only passed tests lead to a test install.
             had_sibling = missed is not None and any(files.repo == missed.pull.repo for files in test.files)
             return replace(test, base=requested.base_digest, missed_base=missed if had_sibling else None)
         return replace(test, base=find_base(pull, caller.state))
@@ -130,7 +132,7 @@ def build_test_job(
     repository = state.repositories[pull.repo].snapshot.name
     items = (pull, *list_issues_of_pull(pull, state))
     results = get_pull_tests(pull, state).results
-    libraries = {used.pin.repo for result in results for used in result.stand_ins}
+    libraries = {used.pin.repo for result in results for used in result.unmerged_libraries}
     return types.MergeTestJob(
         pull_request=f"{repository}#{pull.number}",
         repository=str(repository),
@@ -146,7 +148,9 @@ def build_test_job(
         pinned_libraries=tuple(sorted(libraries & caller.sees)),
         order=number,
         has_unmoved_pins=bool(list_unmerged_libraries(pull, requested.head, state)),
-        keeps_pins=bool(requested.rehearsal and requested.rehearsal.do_old_pins_pass and not requested.awaits_pins),
+        keeps_pins=bool(
+            requested.test_install and requested.test_install.do_old_pins_pass and not requested.awaits_pins
+        ),
         awaits_pins=requested.awaits_pins,
         tried_locks=read_tried_locks(pull, caller),
         commits_before_plan=tuple(row for row in test_request.commits_before_plan if row[0] in caller.sees),
@@ -186,7 +190,7 @@ def _build_test(
     test = MergeTest(
         outcome=outcome,
         files=files,
-        has_stand_ins=report.has_stand_ins,
+        has_unmerged_libraries=report.has_unmerged_libraries,
         has_old_failures=report.has_old_failures,
         unchecked_commands=unchecked,
         commands_digest=_find_commands_digest(lease),
@@ -208,7 +212,7 @@ def _build_test(
             test = replace(test, has_unchecked_files=has_unchecked_files, lacks_python=bool(proof.files.missing_python))
         test = replace(test, doubts=_list_new_doubts(pull, test, proof, caller))
     test, locks = add_test_install(test, report, calls, caller, pull)
-    if test.rehearsal:
+    if test.test_install:
         libraries = (IssueId(RepoId(head.repository_id), head.number) for head in job.heads[:-1])
         test = replace(test, off_base_pulls=select_off_base_pulls(libraries, caller.state))
     return test, [*texts, *names, *locks]

@@ -32,13 +32,17 @@ class PinTestInstallJobs(MergeTestJobs):
         state = view.state
         for pull, tests in sorted(PULL_TESTS.of(state).items()):
             has_ended = pull in state.items and not state.items[pull].is_open_pull
-            if has_ended or pull.repo not in state.repositories or not any(row.stand_ins for row in tests.results):
+            if (
+                has_ended
+                or pull.repo not in state.repositories
+                or not any(row.unmerged_libraries for row in tests.results)
+            ):
                 continue
             head = state.head_commits.get(pull, "")
             heads = list_tried_heads(pull, head, state)
             libraries = [other for other, _ in heads[:-1]]
             if any(not commit or is_head_unread(other, commit, state) for other, commit in heads):
-                if list_pull_members(pull, state) and tests.results[-1].stand_ins:
+                if list_pull_members(pull, state) and tests.results[-1].unmerged_libraries:
                     job = describe_test_job(pull, tests.results[-1].profile, state)
                     yield replace(job, kind=self.name, needs_grant=False, readiness=Readiness.COMING)
             elif (requested := _find_due_test_install(pull, state)) and _is_settled(pull, libraries, view):

@@ -61,7 +61,7 @@ class PinJobs(JobKind[types.ReportPins]):
                     (
                         head,
                         stage.value,
-                        result.stand_ins,
+                        result.unmerged_libraries,
                         _map_named_releases(pull, state),
                         are_old_pins_accepted(pull, state),
                     )
@@ -125,7 +125,7 @@ def _find_start_of_wait(pull: IssueId, result: CommitResult, state: State) -> In
     """Return the time of the request that waits to merge ``pull``, or else that of its last library's merge."""
     if is_awaiting_merge(pull, state) and (merge := find_merge_request(pull, state)):
         return merge[0].at
-    needed_pulls = (needed for unmerged_library in result.stand_ins for needed in unmerged_library.pulls)
+    needed_pulls = (needed for unmerged_library in result.unmerged_libraries for needed in unmerged_library.pulls)
     return max((state.in_state_since.get(needed, Instant(0)) for needed in needed_pulls), default=Instant(0))
 
 
@@ -161,7 +161,7 @@ def _build_job(pull: IssueId, head: str, stage: PinStage, result: CommitResult, 
             release=named_releases.get(unmerged_library.pin.repo, ""),
             tested_commit=dict(result.siblings).get(unmerged_library.pin.repo, ""),
         )
-        for unmerged_library in result.stand_ins
+        for unmerged_library in result.unmerged_libraries
         if unmerged_library.pin.repo in state.repositories
     )
     issues = (issue for issue in list_issues_of_pull(pull, state) if issue.repo == pull.repo)

@@ -10,7 +10,8 @@ from bot.lab.sandbox.journal import Requested
 from bot.record.previews import CopySource, CopyState, PreviewQuestion, Sighting
 from bot.runner.agents.profile_keys import RepositorySteps
 from bot.runner_api.previews import PreviewFailure
-from tests.runner.looks.harness import (
+from tests.runner.machine import open_machine
+from tests.runner.previews.harness import (
     ask,
     build_loop_of_ecos_up,
     commit_files,
@@ -19,7 +20,6 @@ from tests.runner.looks.harness import (
     make_empty,
     serve_looks,
 )
-from tests.runner.machine import open_machine
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 

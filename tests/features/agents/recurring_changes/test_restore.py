@@ -4,7 +4,7 @@ import pytest
 
 from bot.lab.sandbox import acts
 from tests.features.agents.claims.harness import MINUTE
-from tests.features.agents.orders.harness import OrderHarness
+from tests.features.agents.recurring_changes.harness import OrderHarness
 from tests.features.upkeep.polling.harness import PollingHarness
 
 pytestmark = pytest.mark.slow

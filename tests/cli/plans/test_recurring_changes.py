@@ -6,7 +6,7 @@ from contextlib import nullcontext
 import pytest
 
 from bot.cli.client.ledger import LedgerView
-from tests.features.agents.orders.harness import OrderHarness
+from tests.features.agents.recurring_changes.harness import OrderHarness
 
 pytestmark = pytest.mark.slow
 

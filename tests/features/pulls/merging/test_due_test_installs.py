@@ -23,13 +23,13 @@ from tests.features.pulls.merging.judge_harness import APP, LIB, NOW, OTHER, lis
 
 def make_rehearsal(outcome="passed", *, app=HEAD, library=HEAD):
     files = (MergedFiles(APP.repo, (TIP, app)), MergedFiles(LIB.repo, (TIP, library)))
-    return MergeTest(MergeTestOutcome(outcome), files, rehearsal=PinTestInstall(has_failed=outcome == "failed"))
+    return MergeTest(MergeTestOutcome(outcome), files, test_install=PinTestInstall(has_failed=outcome == "failed"))
 
 
 def make_desk(tests, *, requested=OTHER, library=ItemState.OPEN, awaits_repair=False):
     desk = CannedDesk(pin(requested))
     stand_in = UsedUnmergedLibrary(LibraryPin(LIB.repo, "uv", "lib", PinKind.COMMIT), (LIB,))
-    desk.put(PULL_TESTS, APP, PullTests((CommitResult(HEAD, TIP, "kilo", stand_ins=(stand_in,)),)))
+    desk.put(PULL_TESTS, APP, PullTests((CommitResult(HEAD, TIP, "kilo", unmerged_libraries=(stand_in,)),)))
     desk.put(MERGE_TESTS, APP, tuple(tests))
     desk.put(REPAIRS, APP, RepairState(requests=(Request("dependency-changed:1", NOW),) * awaits_repair))
     desk.observe(LIB, library, NOW)
@@ -68,7 +68,7 @@ def give_library_a_base(desk, into):
 @pytest.mark.parametrize("into", ["main", "develop"])
 @pytest.mark.parametrize("rehearsed", ["main", "develop"])
 def test_pins_are_tried_again_once_the_library_goes_into_another_branch_with_the_same_files(rehearsed, into):
-    test = replace(make_rehearsal(), has_stand_ins=True, off_base_pulls=(LIB,) if rehearsed == "main" else ())
+    test = replace(make_rehearsal(), has_unmerged_libraries=True, off_base_pulls=(LIB,) if rehearsed == "main" else ())
     unrequested = make_desk([test])
     give_library_a_base(unrequested, into)
     library = pin(LIB, base=into, is_for_other_base=into == "develop")

@@ -12,7 +12,7 @@ from bot.state.feature_tables.recurring_changes import OmissionReason
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from tests.dashboard.visitor import sign_in_with_key
 from tests.features.agents.claims.harness import MINUTE
-from tests.features.agents.orders.harness import COPY, SCRIPT, TITLE, WEEK, OrderHarness, name_repo
+from tests.features.agents.recurring_changes.harness import COPY, SCRIPT, TITLE, WEEK, OrderHarness, name_repo
 from tests.features.agents.runs.run_harness import PROFILE
 from tests.features.oversight.awareness.needs_harness import find_turn, read_needs
 

@@ -33,17 +33,17 @@ ADVICE = [
 def test_text_names_the_real_installation_only_outside_a_practice(texts, macro, values, language):
     say = getattr(texts[language], macro)
 
-    assert REACHES_REAL_ECOS.search(say(**values, is_practice=False))
-    assert not REACHES_REAL_ECOS.search(say(**values, is_practice=True))
+    assert REACHES_REAL_ECOS.search(say(**values, is_sandbox=False))
+    assert not REACHES_REAL_ECOS.search(say(**values, is_sandbox=True))
 
 
-@pytest.mark.parametrize("is_practice", [False, True])
-def test_refusal_of_the_dashboard_names_the_real_installation_only_outside_a_practice(is_practice):
-    viewer = SimpleNamespace(audience=SimpleNamespace(state=SimpleNamespace(is_practice=is_practice)))
+@pytest.mark.parametrize("is_sandbox", [False, True])
+def test_refusal_of_the_dashboard_names_the_real_installation_only_outside_a_practice(is_sandbox):
+    viewer = SimpleNamespace(audience=SimpleNamespace(state=SimpleNamespace(is_sandbox=is_sandbox)))
     texts = (adapt_refusal_to_sandbox(text, reason, viewer) for reason, text in SPLIT_REFUSAL_TEXTS.items())
 
-    assert any(map(REACHES_REAL_ECOS.search, texts)) != is_practice
-    assert bool(adapt_refusal_to_sandbox("", FileRefusalReason.NOT_SEARCHED, viewer)) == is_practice
+    assert any(map(REACHES_REAL_ECOS.search, texts)) != is_sandbox
+    assert bool(adapt_refusal_to_sandbox("", FileRefusalReason.NOT_SEARCHED, viewer)) == is_sandbox
 
 
 @pytest.mark.anyio

@@ -33,7 +33,7 @@ def harness():
     harness.settle()
     pin = LibraryPin(repo=library.repo, toolchain="uv", package="sums", kind=PinKind.COMMIT)
     result = CommitResult(
-        harness.state.head_commits[app], "base", PROFILE, stand_ins=(UsedUnmergedLibrary(pin, (library,)),)
+        harness.state.head_commits[app], "base", PROFILE, unmerged_libraries=(UsedUnmergedLibrary(pin, (library,)),)
     )
     harness.propose(Received(PinsCalled(app, result)), "stand-ins")
     harness.settle()
@@ -49,7 +49,9 @@ def take_job(harness, kind="pin_trial"):
 def report_rehearsal(harness, outcome):
     pull = harness.get_item_id(harness.pulls[WEB])
     files = MergedFiles(pull.repo, ("base", harness.state.head_commits[pull]))
-    harness.propose(Received(MergeTestCalled(pull, MergeTest(outcome, (files,), rehearsal=PinTestInstall()))), "trial")
+    harness.propose(
+        Received(MergeTestCalled(pull, MergeTest(outcome, (files,), test_install=PinTestInstall()))), "trial"
+    )
     harness.wait(1_000)
 
 

@@ -15,8 +15,8 @@ from bot.runner_api.runs import Enroll, Next
 from bot.state.feature_tables.batches import PLANS_BEING_FILED
 from bot.state.feature_tables.recurring_changes import RECURRING_CHANGES, OccurrenceOutcome, OmissionReason
 from tests.runner.copies.harness import open_shared_files
-from tests.runner.looks.harness import commit_files, serve_looks
 from tests.runner.machine import open_machine
+from tests.runner.previews.harness import commit_files, serve_looks
 from tests.runner_calls import EVERYBODY
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]

@@ -12,8 +12,8 @@ from bot.features.agents.plan_files.arguments import TypedPlan, TypedPlanConfirm
 from bot.features.agents.plan_files.operations import PREVIEW_TYPED, WRITE_TYPED
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
-from tests.runner.looks.harness import commit_files, serve_looks
 from tests.runner.machine import CODE_SHARING_POLICY, open_machine
+from tests.runner.previews.harness import commit_files, serve_looks
 
 pytestmark = [pytest.mark.slow, pytest.mark.anyio]
 
