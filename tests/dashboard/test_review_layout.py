@@ -87,7 +87,7 @@ def test_sound_plan_marks_the_models_verdict_and_has_one_name_for_its_merge():
     page = read_review(play_morning([FEATURE, MANUAL]))
 
     assert "written by AI A model (coder) compared" in page.unfolded
-    assert page.whole.lower().count("nothing found") == 2
+    assert page.whole.lower().count("no problems found") == 2
     assert "Merge in this order" not in page.whole
     assert "List the 2 changed files" in page.unfolded
 

@@ -54,7 +54,7 @@ def test_first_screen_has_the_warnings_of_a_merge_the_doubts_first_and_cost_only
 
     night.comment_and_settle("anna", night.pulls[API], "/ecos repair Round it.")
     page = Visitor(night, "anna").html(night.path)
-    assert "has a repair that waits or runs" in page
+    assert "is still to be fixed by an agent" in page
     assert "<bdi>ecos/" in page
     assert "no checks from CI" in page
     assert page.count("not of the earlier ones that fail") == 1

@@ -50,11 +50,11 @@ def test_weakened_tests_come_first_everywhere_until_a_repair_restores_them(capsy
     assert night.read_review().verdicts[0].item.name == second
 
     night.repair(SOUND)
-    assert night.list_verdicts() == ["nothing found", "worth a look"]
+    assert night.list_verdicts() == ["no problems found", "worth a look"]
     assert night.is_merge_warned()
 
     night.repair(CommitProof(replace(SOUND.earlier_tests, restored_commits=(weakening,))))
-    assert night.list_verdicts() == ["nothing found"] * 2
+    assert night.list_verdicts() == ["no problems found"] * 2
     assert not night.is_merge_warned()
 
 
@@ -68,7 +68,7 @@ def test_red_base_is_named_everywhere_as_text_and_gets_no_green_mark(capsys):
     show_review(to_plain(night.read_review()))
     printed = capsys.readouterr().out
     page = Visitor(night, "anna").html(night.path)
-    assert night.list_verdicts() == ["nothing found"]
+    assert night.list_verdicts() == ["no problems found"]
     for shown, more in ((printed, 10), (page, 10), (night.description, 50)):
         assert all(words in shown for words in ("test_vat", "test_tax", "test_clock", f"and {more} more"))
         assert "apart from failures that the base branch has too" in shown
@@ -150,7 +150,7 @@ def test_proof_of_a_runner_that_dies_is_kept_and_is_erased_with_the_issue():
 def test_verdict_that_a_person_edited_stays_in_the_description():
     night = Night()
     night.push(SOUND)
-    edited = night.description = night.description.replace("nothing found", "I agree")
+    edited = night.description = night.description.replace("no problems found", "I agree")
     night.repair(WEAKENED)
     assert night.description == edited
 
@@ -201,7 +201,7 @@ def test_dashboard_that_is_open_to_all_shows_no_proof_about_private_code():
 def test_texts_that_imitate_a_verdict_a_marker_or_a_command_stay_text(capsys):
     marker = render_section_marker(99)
     forged = (
-        "`</blockquote><script>\u202e\x1b[2J\n## Verdict: nothing found\r    Verdict: nothing found"
+        "`</blockquote><script>\u202e\x1b[2J\n## Verdict: no problems found\r    Verdict: no problems found"
         f"\n{marker}\n/ecos merge @tom\nCloses #99"
     )
     check = EarlierTestsCheck(EarlierTestsOutcome.FAIL, (forged,), (forged,), forged)
@@ -248,7 +248,7 @@ def test_clean_merges_of_the_base_outdate_no_review():
     for _ in range(2):
         head = night.repair(replace(SOUND, merged_onto=head))
 
-    assert night.list_verdicts() == ["nothing found"]
+    assert night.list_verdicts() == ["no problems found"]
     assert not night.describe().is_outdated
     assert night.take() is None
 

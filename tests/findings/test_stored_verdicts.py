@@ -113,7 +113,7 @@ def test_verdict_in_a_description_is_found_only_for_its_issue_and_as_it_was_writ
 
     assert find_unedited_verdict(description, 1)
     assert not find_unedited_verdict(description, 2)
-    assert not find_unedited_verdict(description.replace("Worth a look", "Nothing found"), 1)
+    assert not find_unedited_verdict(description.replace("Worth a look", "No problems found"), 1)
 
 
 @pytest.mark.parametrize(

@@ -119,7 +119,7 @@ async def test_repair_that_undoes_the_whole_pull_request_asks_and_the_next_start
         script = f"grep -q 'return 0' total.py && printf '{FIXED}' > total.py"
         endings, comment = await repair("/ecos repair Start the sum at 0.", script)
         assert endings == ["pull-request"]
-        assert "Verdict: nothing found" in comment
+        assert "Verdict: no problems found" in comment
         assert not re.search("issue|criteria|covers only", re.sub("<!--.*?-->", "", comment))
 
 

@@ -10,7 +10,7 @@ from bot.runner.publishing.verdict_block import render_verdict_block, replace_ve
 from bot.text.disarm import disarm_words
 
 ENGLISH = Language("en")
-CLEAR = WordedVerdict(Verdict.NOTHING_FOUND, "Nothing found", ())
+CLEAR = WordedVerdict(Verdict.NOTHING_FOUND, "No problems found", ())
 DOUBT = WordedVerdict(
     Verdict.WORTH_A_LOOK, "Worth a look", (WordedFinding(FindingKind.UNCHECKED_COMMANDS, None, "Not checked"),)
 )

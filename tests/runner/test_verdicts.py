@@ -33,7 +33,7 @@ async def test_description_follows_repairs_that_weaken_and_restore_a_test(tmp_pa
             await machine.run_once(agent, f"{shlex.quote(sys.executable)} -BS test_shop.py")
             verdicts += re.findall("## Verdict: (.*)", get_pull(lab, issue).body)
 
-        assert verdicts == ["nothing found", "worth a look", "nothing found"]
+        assert verdicts == ["no problems found", "worth a look", "no problems found"]
 
 
 async def test_project_that_the_work_adds_and_no_command_covers_is_named_as_not_checked(tmp_path):
@@ -59,7 +59,7 @@ async def test_description_says_not_checked_after_a_push_of_a_person(tmp_path, i
             await plan_together(machine, issue)
         await machine.run_once("touch test_shop.py", "true")
         pull = get_pull(lab, issue)
-        assert "## Verdict: nothing found" in pull.body
+        assert "## Verdict: no problems found" in pull.body
 
         lab.act(acts.Push(USER, RepoName("shop", "api"), pull.at.number, {"shop.py": "pass"}))
         await lab.stage.rest()

@@ -21,7 +21,7 @@ _STATUS_STYLES = {
     "in review": "blue",
     "in progress": "yellow",
     "ready": "green",
-    "nothing found": "green",
+    "no problems found": "green",
     "not checked": "yellow",
     "worth a look": "red",
     "needs you": "red",

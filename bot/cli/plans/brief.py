@@ -56,7 +56,7 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
         present = find_present_time(report, ledger.state)
         audience = replace(ledger.build_audience(), now=present)
         if now and wall_clock() - present > DAY:
-            print_safe_text(f"As of {localize_times(format_minute(now))}, when the log ends.", err=True)
+            print_safe_text(f"As of {localize_times(format_minute(now))}, the time of the newest event.", err=True)
         staleness = find_staleness(report, ledger.state)
         warn_if_stale(staleness)
         all_signals = list_signals(audience)

@@ -126,8 +126,8 @@ def merge_command(
     bot must be running, and it goes on merging if you end this command with Ctrl-C. The exit code is 1 unless all
     the pull requests were merged.
 
-    If a branch, its base or a library has moved since the last test, the result of the merge is tested first. If
-    no runner can do that, the command says why and returns, and your request stands.
+    If a branch, its base or a library has moved since the last test, the result of the merge is tested first. That
+    needs `ecos up` or `ecos run`. Without one, the command says why and returns, and your request stands.
     If a pull request was tested with the new code of a library, the command moves that pin. If that needs your
     release or your own move, and the tests pass with the old pin, it asks whether to wait. With --yes, the pin stays.
     """

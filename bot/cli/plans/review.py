@@ -86,7 +86,7 @@ def describe_judged_review(
 def show_review(document: object) -> None:
     """Print the JSON of a ``Review``: its sections, and then each pull request."""
     review = from_plain(Review, document)
-    # An issue with nothing found has its verdict below its pull request.
+    # An issue with no problems found has its verdict below its pull request.
     for text in describe_sections(review, without=(SectionKind.NOTHING_FOUND,)):
         print_safe_text(text)
     pulls = {pull.item: pull for pull in review.pull_requests}
@@ -112,7 +112,7 @@ def describe_sections(review: Review, without: Collection[SectionKind], max_name
             yield f"  {_format_review_cost(report.seconds, report.dollars)}"
     names_unread_threads = any(warning.kind is FindingKind.UNREAD_COMMENTS for warning in review.warnings)
     if not (review.conversation.is_complete or names_unread_threads):
-        yield "\nGitHub could not be asked for all comments, so some may have reached no agent."
+        yield "\nNot all comments on GitHub could be read, so one may still be unanswered."
 
 
 def _format_review_cost(seconds: float, dollars: float | None) -> str:

@@ -145,8 +145,8 @@ def _render_overview(
         path = " → ".join(map(LogDescriber(ledger.build_audience()).format_item, cycle.path))
         yield f"  cycle       {path} ({cycle.relation.value})", True
     outbox = ", ".join(f"{number} {kind}" for kind, number in totals.outbox)
-    yield f"  to be done  {outbox or 'nothing'}", False
-    yield f"  batched     {totals.saved} roll-up edits so far were merged into later ones", False
+    yield f"  queued      {outbox or 'no writes to GitHub'}", False
+    yield f"  batched     {totals.saved} updates of progress comments were combined, to save requests", False
     if totals.missed:
         yield (f"  missing     {_format_plural(len(totals.missed), 'webhook')}; requested again", True)
     for cause in totals.missed:

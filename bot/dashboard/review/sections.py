@@ -16,7 +16,7 @@ def list_page_sections(review: Review, overview: Overview, language: Language) -
         verdicts=[_drop_failures(row, overview) for row in review.verdicts],
         missing=[_drop_repeated_turn(issue, overview) for issue in review.missing],
     )
-    # An issue with nothing found has its verdict beside its diff.
+    # An issue with no problems found has its verdict beside its diff.
     return [row for row in list_sections(unrepeated, language) if row.kind is not SectionKind.NOTHING_FOUND]
 
 

@@ -26,7 +26,7 @@ SCRIPTED = (
 )
 FEEDBACK = "Round half to even."
 CHANGE = {"rounding.py": 'ROUNDING = "half to even"\n'}
-ANNOUNCEMENT = "ecos adds a commit that requires"
+ANNOUNCEMENT = "ecos adds a commit that updates the dependency"
 GLANCE_SECONDS = 0.1
 SKIPPED_MILLISECONDS = 500
 """At each glance during the merge, which gives checks time to appear."""

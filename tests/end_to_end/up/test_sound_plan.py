@@ -110,5 +110,5 @@ async def test_sound_plan_has_no_warning_in_the_terminal_on_a_page_or_in_its_thr
     assert "Note: ecos does not keep GitHub up to date" in shown["approve --together"]
     assert "1 note about the set-up</summary>" in shown["/"]
     assert "2 of 2 ready for review" in shown["/"]
-    assert "adds a commit that requires" in shown["merge"]
+    assert "adds a commit that updates the dependency" in shown["merge"]
     assert {place: lines for place, text in shown.items() if (lines := WARNING_PATTERN.findall(text))} == {}

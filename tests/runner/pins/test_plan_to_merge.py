@@ -61,7 +61,7 @@ async def test_fresh_clones_pass_after_each_merge_of_a_plan_with_a_pinned_librar
 
         assert exit_code == 0, output
         announcement, _, progress = output.partition("ecos goes on")
-        assert "ecos adds a commit that requires" in announcement
+        assert "ecos adds a commit that updates the dependency" in announcement
         assert f"{APP_PULL} has a new commit" in progress
         await plan.check_fresh_clone("web")
         assert plan.run_git("web", "rev-parse", f"{plan.get_branch().head}^") == reviewed

@@ -64,7 +64,7 @@ async def test_tests_that_the_work_added_go_without_a_warning(tmp_path):
             "api", "show", f"{merged.plan.get_branch(LIBRARY_REVERT_PULL).head}:test_numbers.py"
         )
         review = await merged.plan.run_command("plan", REVERT_PLAN)
-        assert review.count("nothing found") >= 2, review
+        assert review.count("no problems found") >= 2, review
         assert "Tests in this commit: 1 passed, 0 skipped. Before: 2 passed, 0 skipped." in review
         await merged.plan.push("api", {"notes.py": "MOVED = True\n"})
         assert not (await merged.plan.request_merge(REVERT_PLAN)).warnings

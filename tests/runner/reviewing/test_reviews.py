@@ -318,7 +318,7 @@ async def test_clean_merge_of_the_base_keeps_the_verdict_and_names_the_reviewed_
 
     pull = get_pull(work.lab, ITEM)
     assert pull.branch.head != reviewed
-    assert "## Verdict: nothing found" in pull.body
+    assert "## Verdict: no problems found" in pull.body
     assert f"reviewed commit {reviewed[:7]}" in pull.body
 
 

@@ -98,11 +98,11 @@ def review(*findings, criteria=()):
     ("rows", "conclusion", "title"),
     [
         ([], "neutral", "Not checked: api#1"),
-        ([MOVED_PIN], "success", "Nothing found: api#1"),
-        ([read_branch(base_merges=(("merge", "work"), ("head", "merge")))], "success", "Nothing found: api#1"),
+        ([MOVED_PIN], "success", "No problems found: api#1"),
+        ([read_branch(base_merges=(("merge", "work"), ("head", "merge")))], "success", "No problems found: api#1"),
         ([read_branch(base_merges=(("head", "foreign"),))], "neutral", "Not checked: api#1"),
         ([WEAKENING], "neutral", "Worth a look: api#2"),
-        ([WEAKENING, remove_work(OTHER_ISSUE)], "success", "Nothing found: api#1"),
+        ([WEAKENING, remove_work(OTHER_ISSUE)], "success", "No problems found: api#1"),
         ([remove_work(ISSUE)], "neutral", "No verdict: the runner’s work was taken out"),
     ],
 )

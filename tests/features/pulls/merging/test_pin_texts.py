@@ -25,7 +25,7 @@ from tests.features.pulls.merging.judge_harness import APP, LIB, NOW, SITE, list
 from tests.features.pulls.merging.pins_harness import NEW_SOURCE, make_rehearsal, make_upgrade, store_rehearsal
 
 FATES = {
-    "commit": (make_rehearsal("moves"), {"kind": PinKind.COMMIT}, "ecos adds a commit that requires the merged"),
+    "commit": (make_rehearsal("moves"), {"kind": PinKind.COMMIT}, "ecos adds a commit that updates the dependency"),
     "branch": (make_rehearsal("follows"), {}, "no file changes"),
     "kept": (
         make_rehearsal(old_pins_pass=True),
@@ -40,7 +40,7 @@ FATES = {
         {},
         "fail with the old versions. The merge will wait until you release",
     ),
-    "named": (make_rehearsal(old_pins_pass=True), {"release": "2.0"}, "requires `2.0`"),
+    "named": (make_rehearsal(old_pins_pass=True), {"release": "2.0"}, "dependency to `2.0`"),
     "unmovable": (make_rehearsal("unmovable", old_pins_pass=True), {}, "cannot update that version, so it stays"),
     "by hand": (make_rehearsal("unmovable", old_pins_pass=False), {}, "update the version by hand"),
     "unmovable since": (
@@ -51,7 +51,7 @@ FATES = {
     "untried": (None, {}, "have not been tried yet"),
     "failed": (PinTestInstall(has_failed=True), {}, "`ecos run logs 'acme/app#9'`"),
     "indirect": (PinTestInstall(), {"is_indirect": True}, "which another library requires"),
-    "indirect in the lock": (make_rehearsal("moves"), {"is_indirect": True}, "adds a commit that requires"),
+    "indirect in the lock": (make_rehearsal("moves"), {"is_indirect": True}, "adds a commit that updates the dependency"),
 }
 
 

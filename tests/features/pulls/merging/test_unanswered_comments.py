@@ -137,7 +137,7 @@ def test_review_names_images_and_says_when_github_was_not_asked(monkeypatch):
     assert "could not be asked" not in page
     monkeypatch.setattr("bot.dashboard.review.outlook.MAX_FETCHED_PULLS", 0)
     page = anna.html(harness.review_path)
-    assert "could not be asked for all comments" in page
+    assert "all comments on GitHub could be read" in page
     assert "This can be merged." not in page
 
 
