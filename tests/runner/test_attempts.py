@@ -40,11 +40,11 @@ async def test_runner_starts_a_dependent_issue_after_its_blocker_is_merged(lab: 
     assert f"> {title}\n>\n> `touch z`" in began.prompt
     assert "finished by shop/api#2" in followed.prompt
     assert TOKEN not in json.dumps(began.environment)
-    assert "no sandbox" in runner.errors.read_text("utf-8")
+    assert "no isolation" in runner.errors.read_text("utf-8")
 
     code, said = await run_with_lab_profile(lab, "--once")
     assert (code, find_workspace_files(lab, "issue-1.txt")) == (0, [])
-    assert "no sandbox" not in said
+    assert "no isolation" not in said
     _, log = await run_runner_cli(lab, "logs", "api#1", "--folder", str(lab.folder / "runner"))
     assert "Writing issue-1.txt" in log
 

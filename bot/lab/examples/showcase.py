@@ -26,10 +26,8 @@ START = Stop(
     "A plan that waits for your approval",
     f"Sign in as {VISITOR}, approve it, answer an agent's question, review the plan, and merge it.",
 )
-PLAN = Stop(
-    "plan", "The roll-up of the master issue WAZAA#29", "What is done, what waits for what, and what can start."
-)
-GATE = Stop("gate", "A pull request that is held", "Merge FLUENCE#47, which it waits for, and its check passes.")
+PLAN = Stop("plan", "The progress of the plan WAZAA#29", "What is done, what waits for what, and what can start.")
+GATE = Stop("gate", "A blocked pull request", "Merge FLUENCE#47, which it waits for, and its check passes.")
 DRAFT = Stop(
     "draft", "A draft to approve", "It compares a plan with its issues. A thumbs-up adds it to the description."
 )
@@ -41,10 +39,10 @@ NO_GIT = (
     "No agents work in this demo, because that needs git {}.{} or newer on the PATH.\n"
     "Install git and start the demo again, to take a plan from a sentence to its merge.\n"
 ).format(*OLDEST_GIT)
-WITH_MODEL = "  Your model reads the prose, and says how it is realised and what is missing.\n"
+WITH_MODEL = "  Your model reads the prose, and says what is implemented and what is missing.\n"
 WITHOUT_MODEL = (
-    "  This compares only tasks. A model also reads the prose, and says how it is\n"
-    "  realised and what is missing. Start with ECOS_LLM: docs/reference/models.md.\n"
+    "  This compares only tasks. A model also reads the prose, and says what is\n"
+    "  implemented or missing. Start with ECOS_LLM: docs/reference/models.md.\n"
 )
 
 
@@ -54,9 +52,10 @@ def invitation(stage: DemoRun) -> str:
     path = (
         f"1. Open {url}/{START.name}, sign in as {VISITOR}, and press Approve.\n"
         "   An agent has split one sentence into three issues, in three repositories.\n"
-        "2. Answer an agent's question. When all three are ready, press Review the pull requests.\n"
+        "2. Answer an agent's question. Then press Review the pull requests.\n"
         "3. One is worth a look. Click the number of line 3 in limits.py; send feedback.\n"
-        "4. When the agent has fixed it, press Merge. ecos also updates Gateway's pin.\n"
+        "4. When the agent has fixed it, press Merge. ecos updates a dependency too.\n"
+        f"On the terminal, this names each next step: {ecos} status {shell_quote('Gateway#10')}\n"
     )
     batch = (
         "- Change all 22 repositories. Then approve, review and merge on the dashboard:\n"
@@ -68,8 +67,8 @@ def invitation(stage: DemoRun) -> str:
         f"{batch if stage.git else ''}"
         f"- Ask in a comment on WAZAA#29 what can start: {url}/{PLAN.name}\n"
         "    /ecos ready\n"
-        "- Close the master issue FLUENCE#20, and ecos proposes an update in WAZAA#29.\n"
-        "- Draft which work realises the theory in WAZAA#29:\n"
+        "- Close the plan FLUENCE#20, and ecos proposes an update in WAZAA#29.\n"
+        "- Find which work implements the plan in WAZAA#29, and what is missing:\n"
         f"    {ecos} docs --link-theory --issue {shell_quote('WAZAA#29')}\n"
         f"{describe_draft(stage.bot.settings.crews)}\n"
         + "".join(f"{stop.title}: {url}/{stop.name}\n" for stop in (GATE, DRAFT))

@@ -51,7 +51,7 @@ def format_wrapper_warning(profile: AgentLaunchProfile) -> str:
     kind = "script" if profile.script else "agent"
     subject = f"The tests of {profile.name}" if profile.is_built_in else f"The {kind} {profile.name} and the tests"
     lines = (
-        f"Warning: a workspace is no sandbox. {subject} run as you: they can read all your files and credentials.",
+        f"Warning: no isolation. {subject} run as you: they can read all your files and credentials.",
         profile.bubblewrap_obstacle,
         "To isolate them, see docs/reference/profiles.md#wrap-the-agent",
     )

@@ -68,7 +68,7 @@ async def test_orchestrate_starts_runners_only_for_names_with_an_agent_profile(t
             await run.says("Runners +coder: ")
             first = int((await run.says(started))[1])
             log = tmp_path / "data/logs/runners/coder.log"
-            await wait_until(lambda: "no sandbox" in log.read_text(), run.process)
+            await wait_until(lambda: "no isolation" in log.read_text(), run.process)
             since = len(run.lines)
             os.kill(first, SIGKILL)
             second = int((await run.says(started, since))[1])

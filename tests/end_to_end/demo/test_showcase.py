@@ -53,7 +53,7 @@ def test_closing_the_master_issue_suggested_by_the_demo_proposes_an_update() -> 
     with run_demo() as shown:
         shown.wait()
         plan, _ = shown.opened(shown.addresses[1])
-        assert "Close the master issue FLUENCE#20" in shown.printed
+        assert "Close the plan FLUENCE#20" in shown.printed
         assert "Updates from linked master issues" not in shown.visitor.get(plan).text
 
         linked_master = plan.replace("WAZAA/issues/29", "FLUENCE/issues/20")

@@ -45,6 +45,6 @@ def test_it_warns_only_of_the_tests_and_only_if_nothing_else_has(tmp_path, names
         warn_of_missing_wrapper(load_profile(name, None, {"XDG_CONFIG_HOME": str(tmp_path)}), folder, said.append)
 
     (warning,) = said
-    assert "no sandbox" in warning
+    assert "no isolation" in warning
     assert "tests" in warning
     assert "script" not in warning

@@ -51,7 +51,11 @@ FATES = {
     "untried": (None, {}, "have not been tried yet"),
     "failed": (PinTestInstall(has_failed=True), {}, "`ecos run logs 'acme/app#9'`"),
     "indirect": (PinTestInstall(), {"is_indirect": True}, "which another library requires"),
-    "indirect in the lock": (make_rehearsal("moves"), {"is_indirect": True}, "adds a commit that updates the dependency"),
+    "indirect in the lock": (
+        make_rehearsal("moves"),
+        {"is_indirect": True},
+        "adds a commit that updates the dependency",
+    ),
 }
 
 
