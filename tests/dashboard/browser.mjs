@@ -75,7 +75,7 @@ async function check(page) {
 async function checkKeyboard(page) {
   const controls = await page.evaluateHandle(() =>
     [...document.querySelectorAll('a[href], button, input, select, textarea, summary, [tabindex="0"]')]
-      .filter((one) => one.checkVisibility() && !one.matches('[aria-hidden="true"][tabindex="-1"]'))); // as the button for Enter
+      .filter((one) => one.checkVisibility() && !one.matches(':disabled, [aria-hidden="true"][tabindex="-1"]'))); // as a task's box, and the button for Enter
   for (let left = await controls.evaluate((all) => all.length); left > 0; left--) {
     let missed = "same";
     for (let parts = 0; missed === "same" && parts < 10; parts++) { // a date has several
