@@ -47,6 +47,7 @@ DESCRIPTIONS = {
 
         If it is a draft of issues, ecos files them. Any other draft is written into the description of its
         issue. DRAFT is the id that `ecos drafts` shows. You can leave it out if only one draft is open.
+        `ecos plan ITEM --all` shows the text of an issue's drafts.
 
         For issues, it first shows the agent, its limits and test commands, and what would stop the work or the
         merge. On a terminal, it also tests the base branches, and asks whether you want one pull request per
@@ -111,7 +112,7 @@ DESCRIPTIONS = {
         OTHER may be several items. "all" takes every suggestion that `ecos status ITEM --all` lists.
 
         A mention is unconfirmed if ecos only guesses that it states a link. Your confirmation holds until the
-        text of the mention changes.
+        text of the mention changes. With a RELATION, ITEM RELATION OTHER means the same.
     """,
     "undo": """
         Undo the last change that ecos made at ITEM, if it is at most a day old.

@@ -43,7 +43,7 @@ async def test_cli_can_request_list_approve_and_reject_docs_drafts(tmp_path: Pat
         drafted = await run_cli_and_settle(life, replica, *DOCS, "--auto-update")
         assert "it will be posted in" in drafted.splitlines()[0]
         assert "A theory of everything" in drafted
-        told = re.search(r"`([0-9a-f]{8})` for .*awaits 👍", await run_cli_and_settle(life, replica, "drafts"))
+        told = re.search(r"`([0-9a-f]{8})` for .*awaits approval", await run_cli_and_settle(life, replica, "drafts"))
         assert told
         assert f"`ecos approve {told[1]}`" in drafted
         assert re.search(r"\(plan and progress\).*http://.*/WAZAA/issues/29#issuecomment-\d", told.string)

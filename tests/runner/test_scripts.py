@@ -152,7 +152,7 @@ def test_preflight_promises_a_script_one_attempt_and_no_search_for_commands():
         scripts=("fix",),
     )
 
-    assert "Script fix, with these limits: 1 attempt per issue." in describe_settings(preflight)
+    assert "The script `fix` does the work, with these limits: 1 attempt per issue." in describe_settings(preflight)
     assert not list_repository_rows(preflight, (), (), Language.ENGLISH, can_edit=True)[0].can_search
 
 

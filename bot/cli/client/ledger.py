@@ -8,7 +8,7 @@ from pathlib import Path
 import apsw
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
-from bot.basics.vocabulary import Index, Instant, IssueId, UserId
+from bot.basics.vocabulary import DraftId, Index, Instant, IssueId, UserId
 from bot.cli.client.running_demo import is_demo
 from bot.cli.index import FIRST_STEPS_HINT
 from bot.cli.output.formatting import print_safe_text, strip_punctuation
@@ -18,6 +18,7 @@ from bot.config.programs import refuse_git_tracked_folder
 from bot.config.settings import build_github_web_url
 from bot.config.variables import get_data_dir
 from bot.features.agents.plan_files.scan_view import add_filed_issues
+from bot.features.plans.drafts.table import OPEN_DRAFTS
 from bot.log.file_guard import raise_if_ledger_lost
 from bot.log.history import HistoryReader
 from bot.log.memory import MemoryHistory
@@ -64,6 +65,9 @@ class LedgerView:
         """
         grammar = name_lookup.get_thread_grammar(self.state, get_app_or_default(self.state), None)
         mention = parse_single_item_reference(strip_punctuation(reference), 0, grammar)
+        if mention is None and (draft := OPEN_DRAFTS.of(self.state).get(DraftId(reference))):
+            name = self.build_audience().render_short_name(draft.item)
+            raise UserMistake(f"{reference} is a draft for {name}, not an item.\n  Read it: ecos plan '{name}' --all")
         if mention is None:
             raise UserMistake(
                 f"{reference!r} names no item of a repository that ecos knows: write REPO#12, owner/repo#12 or its URL"

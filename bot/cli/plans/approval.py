@@ -15,6 +15,7 @@ from bot.cli.client.local_bot import read_bot_address
 from bot.cli.client.remote import call_as_operator, with_long_deadline
 from bot.cli.client.service import fetch_bot_report
 from bot.cli.output.formatting import collapse_whitespace, print_safe_text, wants_json
+from bot.cli.output.summary import quote_command
 from bot.cli.plans.drafting import parse_command_words
 from bot.cli.plans.github_wait import print_wait_for_github
 from bot.cli.plans.script_check import check_script
@@ -45,6 +46,9 @@ from bot.system.terminal import has_terminal, substitute_program_name
 from bot.work.runnable import list_issues_to_run
 
 _NOT_APPROVED = "Nothing was approved. The draft stays open."
+_TOGETHER_ANSWERS = """Choose how the agents deliver the work:
+  Yes: the issues of a repository share one pull request, and none waits for a merge to start.
+  No: each issue gets its own pull request, and starts once its blockers are merged."""
 TOGETHER_OPTION = click.Option(
     ["--together/--no-together"],
     default=None,
@@ -99,6 +103,8 @@ def approve_draft(
     is_person = shows_checks and has_terminal()
     if shows_checks and split.issues:
         print_safe_text("\n".join((f"The draft for {split.plan} has these issues:", *split.issues)), err=True)
+        if is_person:
+            _print_line(f"Their texts: {quote_command('plan', split.plan, '--all')}")
     for wait in split.waits if shows_checks else ():
         _print_line(f"Warning: {wait}")
     if shows_checks and split.fault and split.fault is not CrewFault.ABSENT:
@@ -111,13 +117,14 @@ def approve_draft(
     if shows_checks:
         run_preflight(environment, PreflightRequest(split.plan, test_bases=is_person and bool(split.issues)))
     if together is None and is_person and split.preselected is not None:
-        _print_line("With one pull request per repository, no issue waits for a merge. Otherwise each gets its own.")
+        _print_line(_TOGETHER_ANSWERS)
         together = click.confirm("Open one pull request per repository?", split.preselected, err=True)
     if together is not None:
         # First, since a runner may take the issues as soon as they are filed.
         call_as_operator(with_long_deadline(environment), TOGETHER, Together(split.plan, together))
     exit_code = send_approval(environment, [split.draft])
     if shows_checks and not exit_code:
+        print_safe_text(f"  Follow the work: {quote_command('status', split.plan)}")
         print_wait_for_github(fetch_bot_report(environment))
     return exit_code
 

@@ -22,11 +22,10 @@ from bot.cli.descriptions import DESCRIPTIONS, USAGES
 from bot.cli.index import FIRST_STEPS_HINT, UNQUOTED_ITEM_HINT
 from bot.cli.operations import show_and_get_exit_code
 from bot.cli.output.formatting import print_safe_text, wants_json
-from bot.cli.output.summary import build_all_option, is_read_by_person, quote_command
+from bot.cli.output.summary import build_all_option, is_read_by_person
 from bot.cli.plans import approval, split_command, workflow_approval
-from bot.cli.plans.draft_summary import read_open_drafts
-from bot.cli.plans.draft_table import show_draft
-from bot.cli.plans.drafting import CommandReply, request_draft, send_to_running_bot, show_reply
+from bot.cli.plans.draft_summary import read_open_drafts, render_draft_entry, show_whole_draft
+from bot.cli.plans.drafting import CommandReply, parse_command_words, request_draft, send_to_running_bot, show_reply
 from bot.cli.plans.head_test import ask_for_test
 from bot.cli.plans.next_step import describe_step_of
 from bot.cli.plans.plan_summary import PlanSummary
@@ -40,6 +39,8 @@ from bot.commands.command_spec import CommandPlace, CommandSpec
 from bot.commands.parser import parse_terminal_command
 from bot.commands.times import parse_duration
 from bot.features.oversight.review.plan_command import PlanShown
+from bot.features.plans.drafts.commands import Approve, Reject
+from bot.features.plans.drafts.needs import list_candidate_drafts
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import Speaker
 from bot.orchestrator.inputs.quoted_input import TERMINAL_LINE_ID, add_terminal_line, build_mistake_message
@@ -47,7 +48,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.rules.command_table import execute_command
 from bot.orchestrator.say import replies
 from bot.record.link import Provenance
-from bot.record.message import Message, MistakeNoted
+from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.observed import DecisionObservations
 from bot.record.plain import to_plain
 from bot.system.clock import wall_clock
@@ -119,6 +120,8 @@ def _build_from_spec(spec: CommandSpec[Any]) -> click.Command:
             return 0
         if reply["ok"] and not reply["message"]:
             reply["message"] = _CONFIRMATIONS.get(spec.name, "")
+        if reply.get("reason") == MistakeKind.NO_SUCH_DRAFT:
+            reply["message"] = _list_drafts_to_choose(environment, line) or reply["message"]
         code = show_and_get_exit_code(reply, partial(_show_answer, environment))
         if code and has_items and not any("#" in word or "/" in word for word in words):
             click.echo(UNQUOTED_ITEM_HINT, err=True)
@@ -142,6 +145,19 @@ def _build_from_spec(spec: CommandSpec[Any]) -> click.Command:
         command.callback = pass_environment(partial(split_command.run_split, run))
         command.params += split_command.OPTIONS
     return json_option()(command)
+
+
+def _list_drafts_to_choose(environment: Mapping[str, str], words: Sequence[str]) -> str:
+    """Return the refusal of an approval or rejection that may mean several drafts, with each of them."""
+    command = parse_command_words(environment, words)
+    if not isinstance(command, Approve | Reject):
+        return ""
+    with open_ledger_view_or_empty(environment) as ledger:
+        audience = ledger.build_audience()
+        entries = [
+            render_draft_entry(draft, audience) for draft in list_candidate_drafts(command.draft, None, ledger.state)
+        ]
+    return "\n".join(("Several drafts are open, so nothing was changed. Name one:\n", *entries)) if entries[1:] else ""
 
 
 def _complete_items(environment: Mapping[str, str], words: Sequence[str], max_items: int) -> list[str]:
@@ -217,7 +233,7 @@ def _answer_from_ledger(
             next_step = describe_step_of(message.item, ledger, report, prediction)
             if not wants_json():
                 for draft, text in read_open_drafts(message.item, audience):
-                    show_draft(f"{text}\n\nApprove: {quote_command('approve', draft)}")
+                    show_whole_draft(draft, text, audience)
         reply: CommandReply = {"ok": not message.failed, "message": replies.render_reply((message,), audience)}
         if isinstance(message, MistakeNoted):
             reply["reason"] = message.kind.value

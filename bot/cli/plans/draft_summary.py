@@ -1,4 +1,4 @@
-"""Prints the draft of a split for a person: how to approve it, a line for each issue, and ecos's notes."""
+"""Prints an open draft for a person. A split gets how to approve it, a line for each issue, and ecos's notes."""
 
 import re
 from collections.abc import Iterator
@@ -6,12 +6,13 @@ from collections.abc import Iterator
 from bot.basics.vocabulary import DraftId, IssueId, Language
 from bot.cli.output.formatting import format_count, quote_lines, strip_github_markup
 from bot.cli.output.summary import print_wrapped, quote_command, wants_all
-from bot.cli.plans.draft_table import list_issues_by_key, show_issue_table
+from bot.cli.plans.draft_table import list_issues_by_key, show_draft, show_issue_table
 from bot.features.agents.batches.recurring_change_block import parse_recurring_change_block
 from bot.features.agents.split_drafts import comment
 from bot.features.agents.split_drafts.names import split_repository_field
 from bot.features.agents.split_drafts.texts import TEXTS
 from bot.features.plans.drafts.table import OPEN_DRAFTS, list_open_drafts
+from bot.features.plans.drafts.texts import can_be_approved, render_draft_row
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftPurpose
 from bot.text.earlier_wording import update_wording
@@ -21,11 +22,28 @@ _LIST_ENTRY = re.compile(r" *- (?:\[(?P<tick>[ xX])\] )?(?P<words>.*)")
 
 
 def read_open_drafts(plan: IssueId, audience: Audience) -> Iterator[tuple[DraftId, str]]:
-    """Yield the name and the text of each split of ``plan`` that awaits an approval."""
-    for draft in list_open_drafts(plan, audience.state, DraftPurpose.SPLIT):
+    """Yield the id and the text of each draft of ``plan`` that awaits an approval."""
+    for draft in list_open_drafts(plan, audience.state):
         body = OPEN_DRAFTS.of(audience.state)[draft].body
         if text := body and audience.words(body):
             yield draft, text
+
+
+def render_draft_entry(draft: DraftId, audience: Audience) -> str:
+    """Render the open ``draft`` as ``ecos drafts`` lists it: with its issue, and its commands."""
+    return f"- {render_draft_row(draft, OPEN_DRAFTS.of(audience.state)[draft], audience)}"
+
+
+def is_split(draft: DraftId, audience: Audience) -> bool:
+    return OPEN_DRAFTS.of(audience.state)[draft].purpose is DraftPurpose.SPLIT
+
+
+def show_whole_draft(draft: DraftId, text: str, audience: Audience) -> None:
+    """Print the ``text`` of an open draft of any kind, and how to approve or reject it."""
+    open_draft = OPEN_DRAFTS.of(audience.state)[draft]
+    heading = f"Draft `{draft}` for {audience.render_short_name(open_draft.item)}:"
+    approve = f"- Approve: {quote_command('approve', draft)}\n" if can_be_approved(open_draft.purpose, text) else ""
+    show_draft(f"{heading}\n\n{text}\n\n{approve}- Reject: {quote_command('reject', draft)}")
 
 
 def can_summarize_draft(text: str) -> bool:

@@ -6,7 +6,9 @@ from copy import replace
 from bot.basics.vocabulary import IssueId
 from bot.cli.client.ledger import LedgerView, open_ledger_view
 from bot.cli.client.service import fetch_bot_report, find_present_time, read_live_facts
-from bot.cli.output.formatting import lay_out_message
+from bot.cli.output.formatting import lay_out_message, quote_lines, strip_github_markup
+from bot.features.agents.runs.texts import quote_question
+from bot.features.agents.runs.turn import Turn, TurnCause
 from bot.features.oversight.awareness.next_step.finder import StepFinder
 from bot.features.oversight.awareness.next_step.step import NextStep
 from bot.features.oversight.awareness.next_step.wording import (
@@ -19,6 +21,8 @@ from bot.features.oversight.awareness.next_step.wording import (
 from bot.features.pulls.merging.request.prediction_data import MergePrediction
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.why.bot_report import BotReport
+from bot.state.feature_tables.attempts import find_intervention_reason
+from bot.state.feature_tables.holds import find_open_question
 from bot.system.terminal import get_program_name, shell_join
 from bot.text.equal_diffs import group_equal
 
@@ -50,16 +54,30 @@ def describe_next_step(step: NextStep, audience: Audience, *, with_reason: bool)
     A view that shows the pull requests has the reason for the step already, unless that is at another.
     """
     language = audience.language
-    texts = (
-        render_step_reason(step, audience, language) if with_reason or step.is_elsewhere else "",
-        render_step(step, audience, language, format_command),
-        *(
-            render_alike_turns(turns, audience, language)
-            for turns in group_equal(step.other_turns, lambda turn: turn.cause)
-        ),
-    )
-    for text in filter(None, texts):
-        yield from lay_out_message(text).split("\n")
+    if with_reason or step.is_elsewhere:
+        yield from _lay_out(render_step_reason(step, audience, language), (), audience)
+    yield from _lay_out(render_step(step, audience, language, format_command), step.turns, audience)
+    for turns in group_equal(step.other_turns, lambda turn: turn.cause):
+        yield from _lay_out(render_alike_turns(turns, audience, language), turns, audience)
+
+
+def _lay_out(text: str, turns: Sequence[Turn], audience: Audience) -> Iterator[str]:
+    """Yield the lines of ``text``. If it is about a question at the first of ``turns``, that precedes the commands."""
+    if not text:
+        return
+    fact, *commands = lay_out_message(text).split("\n")
+    yield fact
+    if turns and turns[0].cause is TurnCause.QUESTION:
+        yield from _quote_open_question(turns[0].item, audience)
+    yield from commands
+
+
+def _quote_open_question(item: IssueId, audience: Audience) -> list[str]:
+    question = find_open_question(item, audience.state)
+    words = (question and audience.words(question.text)) or ""
+    if words and (need := find_intervention_reason(item, audience.state)):
+        words = strip_github_markup(quote_question(words, need))  # ecos's own question may hold a long output.
+    return quote_lines(words, "  ").splitlines()
 
 
 def format_command(words: Sequence[str]) -> str:

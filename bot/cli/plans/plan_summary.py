@@ -10,7 +10,14 @@ from bot.cli.output.formatting import collapse_whitespace, format_count, strip_g
 from bot.cli.output.markdown import show_markdown, show_table
 from bot.cli.output.summary import print_wrapped, quote_command, wants_all
 from bot.cli.plans.draft_address import describe_draft_address
-from bot.cli.plans.draft_summary import can_summarize_draft, read_open_drafts, show_draft_summary
+from bot.cli.plans.draft_summary import (
+    can_summarize_draft,
+    is_split,
+    read_open_drafts,
+    render_draft_entry,
+    show_draft_summary,
+    show_whole_draft,
+)
 from bot.cli.plans.next_step import build_step_finder, describe_next_step
 from bot.cli.plans.review import (
     describe_checks,
@@ -32,6 +39,7 @@ from bot.features.oversight.review.plan_command import (
 )
 from bot.features.oversight.review.plan_comment.opening import summarize_doubts
 from bot.features.oversight.review.sections import SectionKind
+from bot.features.plans.drafts.table import list_open_drafts
 from bot.features.pulls.merging.predicting.prediction import predict_from_state
 from bot.features.pulls.merging.predicting.prediction_texts import describe_merge_condition, explain_sequence
 from bot.features.pulls.merging.request.prediction_data import HaltedPull
@@ -39,6 +47,7 @@ from bot.findings.kinds import Verdict
 from bot.findings.wording import MAX_NAMES_PER_DETAIL
 from bot.orchestrator.say import replies
 from bot.orchestrator.why.bot_report import BotReport
+from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.merges import MergeStage, find_request_to_show
 from bot.state.model import State
 from bot.text.advice import indent_commands
@@ -70,7 +79,7 @@ class PlanSummary:
         """Print the plan's open drafts, and its work. With ``--all``, that is the whole review."""
         has_draft = self._show_drafts(environment)
         rows = [*self._list_open_rows(), *self._list_ended_rows()]
-        if has_draft and not rows:
+        if has_draft and not rows and any(list_open_drafts(self._item, self._audience.state, DraftPurpose.SPLIT)):
             return
         title = f"{self._name} {collapse_whitespace(self._review.item.title)}"
         print_wrapped([f"\n{title}" if has_draft else title], bold=True)
@@ -94,13 +103,19 @@ class PlanSummary:
             print_wrapped([f"\nCommits, tests and reviews: {quote_command('plan', self._name, '--all')}"])
 
     def _show_drafts(self, environment: Mapping[str, str]) -> bool:
-        """Print the splits that await an approval, and return whether there is one."""
+        """Print the drafts that await an approval, and return whether there is one."""
         has_draft = False
         for draft, text in read_open_drafts(self._item, self._audience):
-            if can_summarize_draft(text):
+            if has_draft:
+                print_wrapped([""])
+            if is_split(draft, self._audience) and can_summarize_draft(text):
                 address = describe_draft_address(environment, draft)
                 show_draft_summary(text, plan=self._name, draft=draft, closing=address)
-                has_draft = True
+            elif wants_all():
+                show_whole_draft(draft, text, self._audience)
+            else:
+                show_markdown(f"Draft:\n\n{render_draft_entry(draft, self._audience)}")
+            has_draft = True
         return has_draft
 
     def _describe_answer(self) -> Iterator[str]:

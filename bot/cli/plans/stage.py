@@ -50,10 +50,10 @@ def _label_headline(stage: StageDescription) -> str:
 
 
 def format_headline(stage: StageDescription, usage: PlanUsage) -> str:
-    """Return a line such as "3 of 3 ready for review · 18 min · $1.50"."""
+    """Return a line such as "3 of 3 ready for review · 18 min of agent time · $1.50"."""
     parts = [_label_headline(stage), *stage.details]
     if usage.seconds:
-        parts.append(format_duration(usage.seconds))
+        parts.append(f"{format_duration(usage.seconds)} of agent time")
     if usage.dollars:
         parts.append(f"{'at most ' if usage.is_cost_estimated else ''}${usage.dollars:.2f}")
     return " · ".join(parts)

@@ -97,7 +97,7 @@ def _explain_item(item: IssueId, subject: str, ledger: LedgerView, report: BotRe
     for trace in HISTORY_TRACERS.rows:
         if lines := list(trace.at(item, ledger.history, sentences)):
             print_safe_text("\n".join(lines))
-    print_safe_text("\nHistory, oldest first (details: `ecos why CAUSE`):\n")
+    print_safe_text("\nHistory, oldest first. `ecos why ID` shows one event in full:\n")
     check_only_count = 0
     superseded_heartbeats = _find_superseded_heartbeats((cause, received) for cause, received, _ in causes)
     for cause, received, decided in causes:
@@ -107,7 +107,7 @@ def _explain_item(item: IssueId, subject: str, ledger: LedgerView, report: BotRe
         check_only_count += not lines
         if lines:
             description = sentences.describe_inbound(received.inbound) if received else "an older ecos knew"
-            print_safe_text("\n    ".join((f"- {cause}: {description}", *lines)))
+            print_safe_text("\n    ".join((f"- {description}", *lines, f"id: {cause}")))
     if check_only_count:
         print_safe_text(
             f"\nAnd {check_only_count} more that changed nothing here.\n  List all: ecos why '{subject}' --json"

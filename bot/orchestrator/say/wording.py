@@ -52,15 +52,17 @@ def render_link_sentence(link: Link, audience: Audience, language: Language | No
 
 
 def render_unlink_command(link: Link, audience: Audience) -> str:
-    """Return the `/ecos` command that removes ``link`` and no other link."""
+    """Return the command that removes ``link`` and no other link."""
     return render_link_command(link, audience, "unlink")
 
 
 def render_link_command(link: Link, audience: Audience, command: str = "link") -> str:
-    """Return the `/ecos` command that states ``link``, or that applies another ``command`` to it."""
+    """Return the command that states ``link``, or applies another ``command`` to it, as its reader types it."""
     relation = get_canonical_relation_word(link.relation, inverse=False)
     target = audience.render_short_name(link.target)
     source = audience.render_short_name(link.source)
+    if audience.where is None:
+        return f"ecos {command} '{source}' {relation} '{target}'"
     return f"/ecos {command} {target} as {relation} from {source}"
 
 

@@ -83,16 +83,16 @@ class LogDescriber(Record):
     def describe_inbound(self, inbound: Inbound) -> str:
         match inbound:
             case CommentWritten(_, item, comment, imported=True):
-                return f"listed: {self.format_origin(Origin(item.id, comment.id))}"
+                return f"ecos read {self.format_origin(Origin(item.id, comment.id))} from GitHub"
             case ItemWritten(_, item, relayed=True):
                 return f"ecos edited lines of {self.format_item(item.id)}"
             case ItemWritten(_, item, imported=True):
-                return f"listed: {self.format_item(item.id)}"
+                return f"ecos read {self.format_item(item.id)} from GitHub"
             case PageListed(source, _, _, items, texts, relations, _, pulls):
                 counts = {"items": items, "texts": texts, "relations": relations, "pull requests": pulls}
                 summary = ", ".join(f"{name}: {len(parts)}" for name, parts in counts.items() if parts)
                 name = source.repository.name if source.repository else "a repository"
-                return f"listed in {name}: {summary or 'nothing new'}"
+                return f"ecos read {name} from GitHub ({summary or 'nothing new'})"
             case CommentWritten(source, item, comment, edited):
                 verb = "edited" if edited else "wrote"
                 return f"{_get_sender_name(source)} {verb} {self.format_origin(Origin(item.id, comment.id))}"

@@ -20,10 +20,10 @@ def test_why_command_summarizes_events_without_findings_as_a_count(
 
     causes = json.loads(told)["causes"]
     _, _, touched = whole.partition("History")
-    named = re.findall(r"^- (\S+): .*\n    \S", touched, re.MULTILINE)
+    named = re.findall(r"^- .*\n(?:    .*\n)+?    id: (\S+)$", touched, re.MULTILINE)
     rest = re.search(r"\nAnd (\d+) more that .*\n.*ecos why 'docs#3' --json\n$", touched)
     assert rest is not None
     assert set(named) < set(causes)
     assert len(named) + int(rest[1]) == len(causes)
-    assert "`ecos why CAUSE`" in touched
+    assert "`ecos why ID`" in touched
     assert touched.count("\n- ") == len(named), "each tells what it found"

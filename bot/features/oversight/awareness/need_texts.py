@@ -135,7 +135,8 @@ def _describe_item_entry(entry: Entry, audience: Audience, language: Language, b
     elif entry.rule is NeedKind.PROPOSAL:
         comment = OPEN_DRAFTS.of(state)[DraftId(entry.name)].comment
         address = Markdown(f"{pages}/issues/{number}#issuecomment-{comment}")
-        text = texts.draft(item=item, draft=entry.name, address=address, in_thread=in_thread)
+        name = str(audience.render_short_name(entry.item))
+        text = texts.draft(item=item, name=name, draft=entry.name, address=address, in_thread=in_thread)
     else:
         text = texts.stopped(item=item, name=str(audience.render_short_name(entry.item)), in_thread=in_thread)
     return text

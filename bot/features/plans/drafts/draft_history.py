@@ -15,7 +15,7 @@ from bot.crews.brief import Brief
 from bot.features.plans.drafts.approved import DraftApproved
 from bot.features.plans.drafts.details import SECTION_ASPECTS, SECTION_OUTCOME_DESCRIPTIONS, SectionEnded
 from bot.features.plans.drafts.facts import CrewAnswered, DraftAsked, DraftFact, DraftTextRecorded, SectionFact
-from bot.features.plans.drafts.inbounds import BRIEF_STEPS, COMPARISON_STEP, LOOKUPS_STEP, VERIFIER_STEP
+from bot.features.plans.drafts.inbounds import BRIEF_STEPS, COMPARISON_STEP, LOOKUPS_STEP, VERIFIER_STEP, describe_step
 from bot.features.plans.drafts.writers.crew_budgets import CostBooked
 from bot.log.history import HistoryReader
 from bot.orchestrator.why.cause_history import CauseEvent, did_decision_take_effect, read_cause_events
@@ -188,7 +188,7 @@ class _HistoryRenderer(Record):
                 f"{self.summarize_event(event)}"
             )
             yield from (f"    {line}" for line in self._render_event_details(event, brief))
-            yield f"    in {event.cause}"
+            yield f"    id: {event.cause}"
 
     def summarize_event(self, event: DraftEvent) -> str:
         """Describe one event in one sentence."""
@@ -202,13 +202,8 @@ class _HistoryRenderer(Record):
                 return f"{prefix}{outcome}; {response}{receipt}"
             case DraftApproved(draft, _, by) if event.cause.startswith("crew:"):
                 return f"draft {draft} stands by the word of {format_provenance(by)}, for whom it is kept up to date"
-            case CrewAnswered(draft, step) if step == LOOKUPS_STEP:
-                return f"draft {draft}: ecos noted which files the planner read"
-            case CrewAnswered(draft, step) if step == COMPARISON_STEP:
-                return f"draft {draft}: ecos noted its pairs and sentences"
             case CrewAnswered(draft, step):
-                summary = "ecos noted the facts to write it from" if step in BRIEF_STEPS else f"{step} answered"
-                return f"draft {draft}: {summary}"
+                return f"draft {draft}: {describe_step(step)}"
             case CostBooked(draft):
                 return f"draft {draft}: the model was asked, without a result"
             case fact:

@@ -6,7 +6,13 @@ from bot.basics.record import replace
 from bot.basics.vocabulary import DraftId, Index, Instant, IssueId, TextId
 from bot.features.plans.drafts.approved import DraftApproved
 from bot.features.plans.drafts.details import Cited, QuotedSession, StatusMark, apply_mark_changes
-from bot.features.plans.drafts.inbounds import BRIEF_STEPS
+from bot.features.plans.drafts.inbounds import (
+    BRIEF_STEPS,
+    COMPARISON_STEP,
+    LOOKUPS_STEP,
+    describe_author,
+    describe_step,
+)
 from bot.features.plans.drafts.purposes import get_purpose_definition
 from bot.features.plans.drafts.session_quotes import list_sessions_awaiting_draft
 from bot.features.plans.drafts.spending import charge_draft
@@ -201,6 +207,8 @@ class CrewAnswered(Fact):
     def describe(self, log: LogFormatter) -> str:
         if self.step in BRIEF_STEPS:
             return f"draft {self.draft}: ecos noted the facts to write it from; `ecos why {self.draft}` says more"
+        if self.step in (LOOKUPS_STEP, COMPARISON_STEP):
+            return f"draft {self.draft}: {describe_step(self.step)}"
         calls = f", {self.spent.calls} calls, {self.spent.tokens} tokens" if self.spent.calls else ""
         return f"draft {self.draft}: {self.step} said {log.quote_text(self.answer)}{calls}"
 
@@ -245,9 +253,9 @@ class DraftTextRecorded(Fact):
         OPEN_DRAFTS.put(branch, self.draft, updated_draft, index)
 
     def describe(self, log: LogFormatter) -> str:
-        author = format_provenance(self.by) if self.by else f"the {self.engine.value}"
+        author = format_provenance(self.by) if self.by else describe_author(self.engine)
         dropped_note = f", {self.dropped} sentences dropped" if self.dropped else ""
-        return f"{author} drafted {self.draft}, resting on {len(self.cites)} items{dropped_note}"
+        return f"{author} drafted {self.draft}, citing {len(self.cites)} items{dropped_note}"
 
 
 @kind("notes-quoted")

@@ -18,6 +18,27 @@ BRIEF_STEP = "brief"
 SEARCH_BRIEF_STEP = "search-brief"
 """The name of the step that stores the brief from which a model writes search words."""
 BRIEF_STEPS = (SEARCH_BRIEF_STEP, BRIEF_STEP)
+_OWN_STEP_DESCRIPTIONS = {
+    LOOKUPS_STEP: "ecos noted which files the planner read",
+    VERIFIER_STEP: "ecos checked the proposed issues",
+    COMPARISON_STEP: "ecos noted which work matches which part of the plan",
+} | dict.fromkeys(BRIEF_STEPS, "ecos noted the facts to write it from")
+
+
+def describe_step(step: str) -> str:
+    """Say what happened in the ``step`` of a draft, for `ecos why`."""
+    return _OWN_STEP_DESCRIPTIONS.get(step, f"{step} answered")
+
+
+def describe_author(engine: DraftAuthorKind) -> str:
+    """Name who wrote a draft, for `ecos why`."""
+    match engine:
+        case DraftAuthorKind.TEMPLATE:
+            return "ecos, without a model,"
+        case DraftAuthorKind.CREW:
+            return "a model"
+        case DraftAuthorKind.PERSON:
+            return "a person"
 
 
 @kind("crew-stepped")
@@ -41,7 +62,7 @@ class CrewStepped(CrewOutputInbound):
         return tuple(cited.item for cited in self.stands if cited.stamp) if self.stands else None
 
     def describe(self, log: LogFormatter) -> str:
-        return f"draft {self.draft} of {log.format_item(self.item)}: {self.step} answered"
+        return f"draft {self.draft} of {log.format_item(self.item)}: {describe_step(self.step)}"
 
 
 @kind("crew-reported")
@@ -82,7 +103,7 @@ class CrewReported(CrewOutputInbound):
     def describe(self, log: LogFormatter) -> str:
         outcome = "drafted it" if self.body is not None else "could not"
         reason = f" ({self.trouble or self.fault})" if self.trouble or self.fault else ""
-        return f"draft {self.draft} of {log.format_item(self.item)}: the {self.engine.value} {outcome}{reason}"
+        return f"draft {self.draft} of {log.format_item(self.item)}: {describe_author(self.engine)} {outcome}{reason}"
 
 
 @kind("draft-lapsed")

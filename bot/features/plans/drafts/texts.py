@@ -138,13 +138,7 @@ def _render_draft_list(message: DraftsShown, audience: Audience) -> str:
     state = audience.state
     texts = TEXTS[audience.language]
     rows = [
-        texts.draft_row(
-            draft=draft_id,
-            name=audience.render_item_link(draft.item),
-            purpose=draft.purpose.value,
-            progress=_render_progress(draft, audience),
-            address=_build_draft_comment_url(draft, audience),
-        )
+        render_draft_row(draft_id, draft, audience)
         for draft_id, draft in _list_drafts_oldest_first(audience)
         if message.item in (None, draft.item) and audience.can_see_item(draft.item)
     ]
@@ -154,6 +148,27 @@ def _render_draft_list(message: DraftsShown, audience: Audience) -> str:
         if section.auto is not None and message.item in (None, item) and audience.can_see_item(item)
     ]
     return texts.drafts(rows=rows)
+
+
+def render_draft_row(draft_id: DraftId, draft: Draft, audience: Audience) -> Markdown:
+    """Render an entry of a list of drafts. On the terminal, a written draft has its commands as an inner list."""
+    texts = TEXTS[audience.language]
+    row = texts.draft_row(
+        draft=draft_id,
+        name=audience.render_item_link(draft.item),
+        purpose=draft.purpose.value,
+        progress=_render_progress(draft, audience),
+        address=_build_draft_comment_url(draft, audience),
+    )
+    if audience.where is not None or draft.body is None:
+        return row
+    name = str(audience.render_short_name(draft.item))
+    return texts.draft_commands(row=row, name=name, draft=draft_id, can_approve=_can_approve(draft, audience))
+
+
+def _can_approve(draft: Draft, audience: Audience) -> bool:
+    text = audience.words(draft.body) if draft.body else None
+    return text is None or can_be_approved(draft.purpose, text)
 
 
 def _build_draft_comment_url(draft: Draft, audience: Audience) -> Markdown:
@@ -173,8 +188,9 @@ def _render_progress(draft: Draft, audience: Audience) -> Markdown:
     """Say whether ``draft`` awaits a person's decision or is still being written."""
     texts = TEXTS[audience.language]
     if draft.body is not None:
-        split_draft = audience.words(draft.body)
-        can_approve = split_draft is None or can_be_approved(draft.purpose, split_draft)
+        can_approve = _can_approve(draft, audience)
+        if audience.where is None:
+            return texts.awaiting_on_terminal(can_approve=can_approve)
         return texts.awaiting() if can_approve else texts.awaiting_rejection()
     activity = describe_activity(draft, audience.language)
     return texts.being_written(steps=len(draft.steps), activity=activity)

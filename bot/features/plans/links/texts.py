@@ -106,7 +106,8 @@ class MentionsConfirmed(Message):
     links: tuple[Link, ...]
 
     def render(self, audience: Audience) -> str:
-        return TEXTS[audience.language].confirmed(ends=_render_link_list(self.links, audience))
+        confirmed = TEXTS[audience.language].confirmed(ends=_render_link_list(self.links, audience))
+        return "\n\n".join((confirmed, *_render_undo_hints(self.links, audience)))
 
 
 @kind("suggestions-linked")
@@ -123,6 +124,7 @@ class SuggestionsLinked(Message):
         say = TEXTS[audience.language]
         sentences = [render_link_sentence(link, audience) for link in self.links]
         parts = [say.suggestions_linked(rows=sentences)] if sentences else []
+        parts += _render_undo_hints(self.links, audience)
         parts += (say.suggestion_refused(ends=_render_suggested_link(link, audience)) for link in self.refused)
         parts.append(say.still_waiting(count=self.waiting))
         return "\n\n".join(filter(None, parts))
@@ -157,6 +159,12 @@ class NoSuggestionListed(Message):
     def render(self, audience: Audience) -> str:
         say = TEXTS[audience.language]
         return say.no_suggestion(name=audience.render_item_link(self.item), waiting=self.waiting)
+
+
+def _render_undo_hints(links: tuple[Link, ...], audience: Audience) -> list[Markdown]:
+    """Render how to remove each of ``links`` on the terminal. A thread has ``/ecos undo``."""
+    say = TEXTS[audience.language]
+    return [] if audience.where else [say.undo(command=render_unlink_command(link, audience)) for link in links]
 
 
 def _render_suggested_link(link: Link, audience: Audience) -> Markdown:

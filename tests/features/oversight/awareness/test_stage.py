@@ -47,7 +47,7 @@ def test_plan_goes_from_work_through_its_review_and_a_repair_to_its_merge():
     night.ask(Set(PROFILE, paused=False))
     night.do_next_issue()
     usage = sum_plan_usage(night.get_item_id(night.plan), view(night).work)
-    assert format_headline(read_stage(night), usage) == "2 of 2 ready for review · 12 min · $1.00"
+    assert format_headline(read_stage(night), usage) == "2 of 2 ready for review · 12 min of agent time · $1.00"
 
     night.comment_and_settle("anna", night.pulls[WEB], "/ecos repair round half to even")
     night.ask(Set(PROFILE, paused=True))

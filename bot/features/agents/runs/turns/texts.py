@@ -10,14 +10,17 @@ from bot.features.agents.runs.consent.texts import explain_request_wait
 from bot.features.agents.runs.fault_names import read_fault_names
 from bot.features.agents.runs.turn import DAILY_LIMITS, Turn, TurnCause
 from bot.features.agents.runs.turns.finder import TurnFinder, find_approval_subject
+from bot.features.plans.drafts.table import OPEN_DRAFTS, list_open_drafts
 from bot.features.pulls.merging.observed.dropped_work import can_drop_take_out, list_dropped_issues
 from bot.features.pulls.merging.testing.job_wait_texts import explain_untaken_job
 from bot.orchestrator.say.audience import Audience
+from bot.record.draft import DraftPurpose
 from bot.record.previews import COPY_PROFILE
 from bot.record.reverts import REVERT_PROFILE
 from bot.state.feature_tables.attempts import find_last_set_up_fault
 from bot.state.feature_tables.pull_tests import is_run_with_token
 from bot.state.feature_tables.repairs import is_persons_pull
+from bot.state.model import State
 from bot.text.templates import Markdown, MessageTemplates
 from bot.work.plan import compute_progress
 from bot.work.reasons import STATUS_BY_REASON, ReasonKind, WorkStatus
@@ -43,6 +46,7 @@ _CAUSES_FOR_MACHINE_OWNER = (
     *DAILY_LIMITS,
 )
 """The causes that nothing on GitHub can remove."""
+_CAUSES_OF_START = (TurnCause.QUEUED, TurnCause.SLOTS_PER_REPOSITORY)
 _CAUSES_AFTER_FAULT = (TurnCause.BASE, TurnCause.BACKOFF, TurnCause.LASTING_FAULT)
 
 
@@ -84,6 +88,8 @@ def render_turn(turn: Turn, audience: Audience, language: Language) -> Markdown:
         and audience.state.items[turn.pull].draft,
         label=audience.state.policy.agent_rules.runner_label or "",
         reasons=render_reasons(reasons, audience.render_item_link, language, audience.words),
+        unmerged=Markdown(", ").join(map(audience.render_item_link, _list_unmerged_blockers(turn, audience))),
+        draft=_find_proposed_split(turn.item, audience.state) if turn.cause is TurnCause.PROPOSAL else "",
         in_thread=audience.where is not None,
         can_drop=bool(is_dropped_work and turn.pull and can_drop_take_out(named_item, turn.pull, audience.state)),
         is_sandbox=audience.state.is_sandbox,
@@ -100,6 +106,23 @@ def _render_refused_runner(item: IssueId, version: str, audience: Audience, lang
         is_newer=is_newer(version, __version__),
     )
     return leave_to_machine_owner(text, audience, language)
+
+
+def _find_proposed_split(plan: IssueId, state: State) -> str:
+    """Return the id of the draft of issues that awaits approval in ``plan``."""
+    drafts = list_open_drafts(plan, state, DraftPurpose.SPLIT)
+    return next((draft for draft in drafts if OPEN_DRAFTS.of(state)[draft].body), "DRAFT")
+
+
+def _list_unmerged_blockers(turn: Turn, audience: Audience) -> list[IssueId]:
+    """List the open blockers of an issue that an agent may begin anyway, with one pull request per repository."""
+    if turn.cause not in _CAUSES_OF_START or turn.pull:
+        return []
+    reasons = audience.work.explain_status(turn.item).reasons
+    blockers = (
+        item for reason in reasons if reason.why in (ReasonKind.WAITS, ReasonKind.ORDER) for item in reason.items
+    )
+    return [*dict.fromkeys(blockers)]
 
 
 def _is_all_work_dropped(plan: IssueId, audience: Audience) -> bool:
