@@ -342,7 +342,7 @@ def test_warning_of_ecos_precedes_the_models_mark_and_the_author_is_named_withou
 
     text = PageText(site.visit("anna").html(site.page())).unfolded
 
-    facts = ("could see neither the code", "Draft model", "Written by", "agents will take it as their task")
+    facts = ("could see neither the code", "Draft written by AI", "Written by", "agents will take it as their task")
     assert sorted(facts, key=text.index) == [*facts]
 
 
