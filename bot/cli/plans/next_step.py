@@ -62,14 +62,12 @@ def describe_next_step(step: NextStep, audience: Audience, *, with_reason: bool)
 
 
 def _lay_out(text: str, turns: Sequence[Turn], audience: Audience) -> Iterator[str]:
-    """Yield the lines of ``text``. If it is about a question at the first of ``turns``, that precedes the commands."""
+    """Yield the lines of ``text``. If it is about a question at the first of ``turns``, that question follows."""
     if not text:
         return
-    fact, *commands = lay_out_message(text).split("\n")
-    yield fact
+    yield from lay_out_message(text).split("\n")
     if turns and turns[0].cause is TurnCause.QUESTION:
         yield from _quote_open_question(turns[0].item, audience)
-    yield from commands
 
 
 def _quote_open_question(item: IssueId, audience: Audience) -> list[str]:
@@ -77,7 +75,7 @@ def _quote_open_question(item: IssueId, audience: Audience) -> list[str]:
     words = (question and audience.words(question.text)) or ""
     if words and (need := find_intervention_reason(item, audience.state)):
         words = strip_github_markup(quote_question(words, need))  # ecos's own question may hold a long output.
-    return quote_lines(words, "  ").splitlines()
+    return ["  The question:", *quote_lines(words, "  ").splitlines()] if words else []
 
 
 def format_command(words: Sequence[str]) -> str:
