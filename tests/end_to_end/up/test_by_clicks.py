@@ -143,7 +143,7 @@ async def send_line_remarks(browser, laptop):
         ("line", "grams", "Weigh in kilos."),
         ("line", "colour", "Make it green."),
         ("audit", "review"),
-        ("button", "Send feedback (2)"),
+        ("button", r"Send feedback \(2\)"),
         ("audit", "sent"),
     )
 
