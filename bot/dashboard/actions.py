@@ -10,9 +10,9 @@ from functools import partial
 from bot.basics.errors import Outage, UserMistake
 from bot.basics.record import replace
 from bot.basics.vocabulary import IssueId, Permission, TextId
-from bot.dashboard.controls import Operation
 from bot.dashboard.drafts import forms as draft_forms
 from bot.dashboard.issue.link_forms import LINK_FORMS
+from bot.dashboard.operation import Operation
 from bot.dashboard.page import BotParts, Forbidden, FormNotice, FormPage, Request, Viewer
 from bot.dashboard.parked_forms import handle_parked_choice
 from bot.dashboard.plan_closing import handle_plan_closing

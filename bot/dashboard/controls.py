@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
-from enum import StrEnum
 
-from bot.basics.vocabulary import IssueId, Permission
+from bot.basics.vocabulary import IssueId
+from bot.dashboard.operation import Operation
 from bot.dashboard.page import BotParts, Viewer
 from bot.dashboard.runs.access import can_see_profile, is_profile_owner, may_read_transcript, may_start_agents
 from bot.dashboard.submitting import FORM_PERMISSION, find_listed_item, format_item_path, has_permission_at
@@ -23,37 +23,6 @@ from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.consent import find_time_of_last_request
 from bot.work.suggestions import list_model_links
-
-
-class Operation(StrEnum):
-    """What a control does. ``controls.html`` has its label, and its form or link."""
-
-    ALLOW = "allow"
-    APPROVE_TEXT = "approve-text"
-    APPROVE_WORKFLOWS = "approve-workflows"
-    CLOSE_ON_GITHUB = "close-on-github"
-    DROP = "drop"
-    EDIT_COMMANDS = "edit-commands"
-    EDIT_LINKS = "edit-links"
-    END_RECURRING_CHANGE = "end-recurring-change"
-    RAISE_LIMIT = "raise-limit"
-    READ_LOG = "read-log"
-    RELEASE = "release"
-    RESUME = "resume"
-    RETRY = "retry"
-    REVERT = "revert"
-    REVIEW = "review"
-    RUN = "run"
-    SEND_FEEDBACK = "send-feedback"
-    SILENCE = "silence"
-    SILENCE_FOR_GOOD = "silence-for-good"
-    SPLIT = "split"
-
-    @property
-    def permission(self) -> Permission:
-        """The least role in the item's repository. The control is offered by it, and its form checks it."""
-        changes_work = (Operation.APPROVE_WORKFLOWS, Operation.DROP, Operation.END_RECURRING_CHANGE, Operation.REVERT)
-        return Permission.WRITE if self in changes_work else FORM_PERMISSION
 
 
 @dataclass(frozen=True)

@@ -3,7 +3,7 @@
 from typing import TypedDict
 
 from bot.basics.vocabulary import IssueId, Permission, TextId
-from bot.dashboard.controls import Operation
+from bot.dashboard.operation import Operation
 from bot.dashboard.page import Viewer, format_iso_time
 from bot.dashboard.submitting import format_item_path
 from bot.features.agents.tools.answering import MAX_ANSWER_LENGTH

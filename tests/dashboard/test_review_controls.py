@@ -15,6 +15,7 @@ from tests.dashboard.night_harness import WEAKENED
 from tests.dashboard.visitor import Visitor, parse_form_fields
 from tests.features.agents.runs.joint_harness import API, WEB, JointHarness
 from tests.features.pulls.merging.desk import MergeHarness, build_store
+from tests.features.pulls.merging.merging_harness import start_waiting
 from tests.findings.cases import start_night
 from tests.findings.surfaces import read_html, read_markdown, tell
 from tests.replica.harness import parse_issue_name
@@ -135,10 +136,11 @@ def test_dropped_work_has_a_control_in_place_of_its_command():
     desk.settle()
     control = f"/drop/gerivdb/{desk.issues[2].replace('#', '/')}"
 
-    obstacles = read_obstacles(desk, "anna", desk.plan)
-
-    assert (control in obstacles, "ecos drop" in obstacles) == (True, False)
-    assert control not in read_obstacles(desk, "rita", desk.plan)
+    for page in ("review", "merge"):
+        path = f"/{page}/gerivdb/{desk.plan.replace('#', '/')}"
+        html = Visitor(desk, "anna").html(path)
+        assert (control in html, "ecos drop" in html) == (True, False)
+        assert control not in Visitor(desk, "rita").html(path)
 
 
 @pytest.mark.slow
@@ -161,3 +163,15 @@ def test_cycle_is_broken_by_a_button_that_needs_write_access():
 
     desk.settle()
     assert [row.item for row in desk.ask(ListMerge(first)).pulls] == [f"gerivdb/{first}"]
+
+
+@pytest.mark.slow
+def test_stopped_merge_does_not_send_a_reader_of_pages_to_a_comment_for_its_details():
+    desk = start_waiting()
+    desk.do(acts.CloseIssue, desk.issues[0], completed=False)
+    desk.settle()
+
+    for page in ("/", f"/review/gerivdb/{desk.plan.replace('#', '/')}"):
+        html = Visitor(desk, "anna").html(page)
+        assert "something that is not done" in html
+        assert "/ecos plan" not in html

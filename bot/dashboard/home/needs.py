@@ -20,13 +20,14 @@ from bot.features.oversight.awareness.ranking import list_need_signals
 from bot.features.oversight.awareness.reviews import count_doubtful_issues
 from bot.features.oversight.awareness.signal import AwarenessRuleId
 from bot.features.oversight.review.issue_review import name_item
-from bot.features.pulls.merging.texts import describe_stage
+from bot.features.pulls.merging.texts import lay_out_stage
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_sequence import MergeStep, compute_merge_sequence, is_pull
 from bot.state.feature_tables.ci_runs import has_only_unstarted_failures, list_failed_head_runs
 from bot.state.feature_tables.merges import MergeCause, MergeStage, find_request_to_show
 from bot.state.feature_tables.repair_causes import find_issue_for_repair
 from bot.state.feature_tables.repairs import get_repair_state, is_agent_pull, name_pull_maker
+from bot.text.advice import fit_on_one_line, get_fact
 from bot.work.plan import find_contained_work
 
 MAX_ROWS_PER_GROUP = 50
@@ -201,10 +202,12 @@ def _describe_merge_request(pull: IssueId, viewer: Viewer) -> MergeRow | None:
     if found is None:
         return None
     request, requested = found
+    lines = lay_out_stage(requested, viewer.audience, state.policy.language)
     return MergeRow(
         by=request.by.login,
         stage=requested.stage.value,
-        words=str(describe_stage(requested, viewer.audience, state.policy.language)),
+        words=str(fit_on_one_line(lines)),
+        fact=str(get_fact(lines)),
         needs_nobody=requested.stage is MergeStage.WAITING
         and (not requested.note or requested.note.cause in _CAUSES_THAT_PASS),
     )

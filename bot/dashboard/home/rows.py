@@ -37,6 +37,8 @@ class MergeRow:
     by: str
     stage: str
     words: str
+    fact: str
+    """The ``words`` without their commands, since the row leads to the review."""
     needs_nobody: bool
     """Whether the merge waits only for ecos or for running checks."""
 

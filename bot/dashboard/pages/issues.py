@@ -4,7 +4,7 @@ from typing import TypedDict
 
 from bot.basics.errors import Outage
 from bot.basics.vocabulary import IssueId, Permission
-from bot.dashboard.controls import Control, Operation, iter_turn_controls, select_usable_controls, shows_commands
+from bot.dashboard.controls import Control, iter_turn_controls, select_usable_controls, shows_commands
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.issue.description import has_section_edited_on_github, render_description
 from bot.dashboard.issue.labels import LabelNames
@@ -16,6 +16,7 @@ from bot.dashboard.issue.similar import (
     describe_likely_plans,
     describe_similar_items,
 )
+from bot.dashboard.operation import Operation
 from bot.dashboard.page import BotParts, Page, Request, Viewer
 from bot.dashboard.questions import QuestionRow, describe_open_question
 from bot.dashboard.runs.access import may_start_agents

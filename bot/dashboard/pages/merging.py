@@ -9,6 +9,7 @@ from typing import TypedDict
 from bot.basics.errors import Misconfigured, UserMistake
 from bot.basics.vocabulary import FOREVER, IssueId, Permission
 from bot.dashboard.hidden_characters import reveal_hidden_characters
+from bot.dashboard.operation import Operation
 from bot.dashboard.page import Forbidden, Page, Request, Viewer
 from bot.dashboard.plan_stage import build_stage_card
 from bot.dashboard.review.feedback.showing import UnsentCount, count_unsent_feedback
@@ -32,6 +33,7 @@ from bot.features.pulls.merging.request.arguments import (
 )
 from bot.features.pulls.merging.request.check_waivers import Waivers
 from bot.features.pulls.merging.request.selection import find_parts
+from bot.features.pulls.merging.texts import find_issue_to_drop
 from bot.features.pulls.merging.tools.description import describe_merge
 from bot.features.pulls.merging.tools.pacing import choose_sender
 from bot.features.pulls.merging.tools.service import ListOutdated, cancel_merge, fetch_judged_listing, request_merge
@@ -41,6 +43,7 @@ from bot.orchestrator.say.merge_sequence import is_pull
 from bot.record.merge_tests import are_all_agents_wrapped
 from bot.record.proof import clean_record
 from bot.state.feature_tables.merge_tests import MERGE_TEST_REGISTRATIONS
+from bot.state.views import get_issue_ref
 from bot.work.pulls import list_issues_worked_on
 
 POLICY_POLL_ATTEMPTS = 50
@@ -65,6 +68,8 @@ class MergePage(TypedDict):
     left_out: Sequence[MergeListRow]
     warnings: Sequence[MergeListRow]
     warning_controls: list[WarningControl]
+    drops: dict[str, NamedItem]
+    """The dropped issue whose work the viewer can take out, by the name of each pull request that has some."""
     plans: list[NamedItem]
     """The plans that ``item`` is a pull request of."""
     unanswered: list[UnansweredComment]
@@ -118,12 +123,19 @@ async def _show_merge(viewer: Viewer, request: Request) -> MergePage:
     readable |= await select_readable_repos({part.repo for part in parts}, viewer)
     described = describe_merge(item, listing, audience, language, command="", readable=readable)
     without_ci = "without_ci" in request.query
+    drops: dict[str, NamedItem] = {}
     if may_write and not described.is_running:
         waivers = Waivers(without_ci=without_ci)
         listing, prediction = await fetch_judged_listing(item, audience, send, waivers, requester=viewer.user)
         described = describe_merge(
             item, listing, audience, language, prediction=prediction, command="", readable=readable
         )
+        drops = {
+            str(get_issue_ref(audience.state, row.pull)): viewer.describe_item(issue)
+            for row in prediction.left_out
+            if (issue := find_issue_to_drop(row, audience))
+            and await viewer.has_permission(Operation.DROP.permission, issue.repo)
+        }
         may_write = all([await viewer.has_permission(Permission.WRITE, pull.repo) for pull in listing.pulls])
     reviewed = request.query.get("reviewed")
     unreviewed = [row for row in described.pulls if reviewed is not None and row.head not in reviewed.split(",")]
@@ -150,6 +162,7 @@ async def _show_merge(viewer: Viewer, request: Request) -> MergePage:
             replace(row, details=clean_record(row.details, reveal_hidden_characters)) for row in described.warnings
         ],
         "warning_controls": await list_warning_controls(warnings, item, viewer),
+        "drops": drops,
         "plans": [*map(viewer.describe_item, _list_plans_of_pull(item, audience))],
         "unanswered": describe_unanswered_comments(listing.comments, audience),
         "is_merged": described.is_merged,

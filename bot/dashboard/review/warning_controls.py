@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from typing import Literal
 
 from bot.basics.vocabulary import IssueId
-from bot.dashboard.controls import Operation
+from bot.dashboard.operation import Operation
 from bot.dashboard.page import Viewer
 from bot.dashboard.submitting import FORM_PERMISSION, find_listed_item, format_item_path
 from bot.features.oversight.review.data import NamedItem

@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 
 from bot.basics.vocabulary import IssueId
-from bot.dashboard.controls import Operation
+from bot.dashboard.operation import Operation
 from bot.dashboard.page import Forbidden, FormNotice, Request, Viewer
 from bot.dashboard.review.proofs import may_read_code
 from bot.dashboard.submitting import PageOutdated, find_item_by_path, format_item_path, submit_for_decision

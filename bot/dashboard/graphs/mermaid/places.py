@@ -68,8 +68,8 @@ def _settle(row: list[int], wanted: list[float], broad: Sequence[float], at: lis
             offset += (broad[row[number - 1]] + broad[place]) / 2 + APART
         offsets.append(offset)
     blocks: list[tuple[float, int]] = []
-    for place, shift in zip(wanted, offsets, strict=True):
-        blocks.append((place - shift, 1))
+    for target, shift in zip(wanted, offsets, strict=True):
+        blocks.append((target - shift, 1))
         while len(blocks) > 1 and blocks[-2][0] > blocks[-1][0]:
             (a, m), (b, n) = blocks[-2:]
             blocks[-2:] = [((a * m + b * n) / (m + n), m + n)]

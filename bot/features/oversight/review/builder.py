@@ -315,7 +315,8 @@ def _describe_merge_request(
     if merge is None:
         return None
     request, requested = merge
-    words = strip_markdown(describe_stage(requested, audience, language), keeps_backticks=keeps_backticks)
+    stage = describe_stage(requested, audience, language, command="")  # The review itself has the details.
+    words = strip_markdown(stage, keeps_backticks=keeps_backticks)
     return MergeProgress(by=request.by.login, stage=requested.stage, words=words)
 
 

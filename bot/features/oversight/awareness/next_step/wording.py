@@ -24,6 +24,7 @@ from bot.features.pulls.merging.texts import (
     explain_cycle,
     explain_halt,
     explain_omission,
+    lay_out_omission,
 )
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_sequence import compute_merge_sequence, is_pull
@@ -211,7 +212,7 @@ def _explain_wait(step: NextStep, audience: Audience, language: Language) -> Mar
     omission = step.omission
     if omission.why is OmissionReason.WAITS and not (omission.unreadable or omission.inferred_issue):
         return _name_awaited_items(omission.waits_for, audience, language)
-    return explain_omission(omission, audience, language, _format_plan_command(step.item, audience))
+    return lay_out_omission(omission, audience, language, _format_plan_command(step.item, audience))
 
 
 def _name_awaited_items(awaited: Sequence[IssueId], audience: Audience, language: Language) -> Markdown:
