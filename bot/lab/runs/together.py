@@ -146,7 +146,7 @@ class Together:
     def _check_stand_in(self, pull: Issue) -> None:
         library_pull = self._get_pull(self._library)
         unmerged_libraries = list_unmerged_libraries(pull.at, branch_of(pull).head, self.lab.stage.run.bot.state)
-        if any(library_pull.at in stand_in.pulls for stand_in in unmerged_libraries):
+        if any(library_pull.at in library.pulls for library in unmerged_libraries):
             self.tell(
                 f"{self._name(pull)} has passed its tests with {self._name(library_pull)} standing in for its pin."
             )
