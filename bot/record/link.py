@@ -3,7 +3,7 @@
 from enum import StrEnum
 
 from bot.basics.record import Record
-from bot.basics.vocabulary import CommentId, IssueId, Permission, Relation, UserId
+from bot.basics.vocabulary import OPERATOR, OPERATOR_LOGIN, CommentId, IssueId, Permission, Relation, UserId
 from bot.record.text import Span
 
 
@@ -75,6 +75,11 @@ class Provenance(Record):
     login: str
     """The account's name at that time, for people to read. Nothing is ever looked up by it."""
     right: Permission
+
+    @property
+    def public_login(self) -> str:
+        """The name to show. On the terminal, ``login`` is an account of the machine, which others must not see."""
+        return OPERATOR_LOGIN if self.by == OPERATOR and self.right is Permission.ADMIN else self.login
 
 
 class InferredLinkClue(StrEnum):

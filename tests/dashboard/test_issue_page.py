@@ -11,6 +11,8 @@ from bot.basics.vocabulary import Relation
 from bot.dashboard.issue.description import render_github_markdown
 from bot.dashboard.issue.labels import RETRY_AFTER_MS
 from bot.lab.sandbox import acts
+from bot.record.inbound import TerminalCommandSubmitted
+from bot.record.payload import Received
 from tests.dashboard.visitor import Visitor, press
 from tests.features.agents.claims.harness import AgentHarness
 from tests.features.plans.drafts.sectioned import SectionHarness
@@ -51,6 +53,13 @@ def test_link_shows_on_both_issues_with_who_stated_it(harness: AgentHarness) -> 
 
 
 @pytest.mark.slow
+def test_link_from_the_terminal_does_not_name_the_account_of_the_machine(harness: AgentHarness) -> None:
+    harness.propose(Received(TerminalCommandSubmitted("root", ("link", *DEPENDENCY))), "terminal:1")
+    harness.settle()
+
+    assert ("depends on", BLOCKER, ["operator"]) in list_link_rows(Visitor(harness, "rita"), PAGE)
+
+
 def test_labels_are_named_and_github_is_asked_once(harness: AgentHarness, monkeypatch: pytest.MonkeyPatch) -> None:
     harness.act_and_settle(acts.AddLabel, "anna", ISSUE, "Good <first> issue")
     assert "Good &lt;first&gt; issue" in Visitor(harness).html(PAGE)

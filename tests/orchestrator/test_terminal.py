@@ -11,9 +11,11 @@ from bot.record.payload import Decided
 from tests.orchestrator.decider import Decider
 
 
-def answered(*words: str) -> str:
+def answered(*words: str, after: tuple[str, ...] = ()) -> str:
     decider = Decider()
     decider.install_app_and_open_items()
+    if after:
+        decider.type_on_terminal(*after)
     decider.type_on_terminal(*words)
     decided = codec.decode(decider.entries[-1].entry)
     assert isinstance(decided, Decided)
@@ -62,3 +64,10 @@ def test_list_of_items_on_the_terminal_links_each_and_names_the_missing_one() ->
 
     assert linked.startswith("Linked:")
     assert refused.startswith("`FLUENCE#999`: There is no such issue")
+
+
+def test_link_from_the_terminal_does_not_name_the_account_of_the_machine() -> None:
+    reasons = answered("why", "WAZAA#2", after=("link", "WAZAA#2", "uses", "FLUENCE#1"))
+
+    assert "by operator" in reasons
+    assert "root" not in reasons
