@@ -134,7 +134,7 @@ def test_only_an_operator_with_write_rights_starts_an_agent_and_only_on_what_was
     start = {"no_plan": "yes", "do": "start"}
     form = preview(anna, text="fix the typo in WAZAA", **start)
 
-    assert "without planning" not in Visitor(harness, "anna", ritas).html("/")
+    assert "straight to an agent" not in Visitor(harness, "anna", ritas).html("/")
     assert "Only the person who runs ecos" in Visitor(harness, "anna", ritas).post(ROUTE, **form).text
     assert "need write access" in Visitor(harness, "rita", ritas).post(ROUTE, **form).text
     assert "Each repository gets an issue" in anna.post(ROUTE, **form | {"repositories": "WAZAA, Vault"}).text

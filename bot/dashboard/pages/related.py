@@ -73,4 +73,4 @@ async def _build_issue_row(item: IssueId, found: Found, viewer: Viewer) -> NewIs
     }
 
 
-PAGES = (Page("/related", message("Related"), "related.html", _show_related, menu=35, on_laptop=False),)
+PAGES = (Page("/related", message("Similar issues"), "related.html", _show_related, menu=35, on_laptop=False),)

@@ -53,7 +53,7 @@ def invitation(stage: DemoRun) -> str:
         f"1. Open {url}/{START.name}, sign in as {VISITOR}, and press Approve.\n"
         "   An agent has split one sentence into three issues, in three repositories.\n"
         "2. Answer an agent's question. Then press Review the pull requests.\n"
-        "3. One is worth a look. Click the number of line 3 in limits.py; send feedback.\n"
+        "3. ecos flags one. Click the number of line 3 in limits.py, and send feedback.\n"
         "4. When the agent has fixed it, press Merge. ecos updates a dependency too.\n"
         f"On the terminal, this names each next step: {ecos} status {shell_quote('Gateway#10')}\n"
     )

@@ -214,7 +214,7 @@ async def test_operator_mends_the_commands_above_approve_by_hand_and_with_the_ag
         await up.says("noor/app fails on main")
         page = (await browser.get(f"/drafts/{draft}")).text
         assert "no luck with ***" in page
-        assert f"Ask {AGENT} to find the commands" in page
+        assert f"agent {AGENT} suggest test commands" in page
 
         await press("ask")
         await up.says("proposes commands for noor/app")

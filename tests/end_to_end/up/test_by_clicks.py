@@ -318,7 +318,7 @@ async def test_one_line_fix_is_merged_with_four_clicks_one_issue_and_one_start(c
         await browser.take(
             ("audit", "box"),
             ("textbox", "What do you want done", "Add a title in core"),
-            ("button", "Do it without planning"),
+            ("button", "Give it straight to an agent…"),
             ("audit", "unplanned"),
             ("button", "Use these test commands"),
             ("audit", "accepted"),
@@ -330,7 +330,7 @@ async def test_one_line_fix_is_merged_with_four_clicks_one_issue_and_one_start(c
         await up.until(lambda: not any(item.open for item in laptop.store.issues.values()))
 
         typed = await browser.visit("", ("textbox", "What do you want done", "Fix the typo in core"))
-        await browser.take(("button", "Do it without planning"), ("button", "Start the agent"))
+        await browser.take(("button", "Give it straight to an agent…"), ("button", "Start the agent"))
         await up.says("/review/noor/core/4")
         end = await browser.take(("link", "Merge$"), ("button", "Merge$"), ("text", "Merged 1 of 1"))
 

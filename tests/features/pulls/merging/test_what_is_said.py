@@ -36,7 +36,7 @@ def test_merge_list_warns_of_requested_changes_a_running_repair_and_a_pending_re
     assert list_warnings(harness) == []
     harness.comment_and_settle("anna", first, "/ecos repair round half to even")
     lines = list(cli.describe_merge_list(harness.ask(ListMerge(harness.plan))))
-    assert lines[-1] == f"Warning: gerivdb/{first} has an open request for changes, which its newest commit lacks."
+    assert lines[-1] == f"Warning: gerivdb/{first} has requested changes that are not made yet."
     repair, _ = harness.start_agent()
     (warning,) = list_warnings(harness)
     assert f"{first} is being repaired" in warning
