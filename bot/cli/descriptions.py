@@ -74,8 +74,8 @@ DESCRIPTIONS = {
     "repair": """
         Have an agent repair ITEM, a pull request or one of its issues.
 
-        TEXT is your feedback: what should change. If ITEM is a plan, its planner sends that to the issues
-        concerned, drafts new issues, or replies.
+        TEXT is your feedback: what should change. If ITEM is a plan, the agent that plans your work sends that to the
+        issues concerned, drafts new issues, or replies.
 
         On a pull request that a person opened, the agent also resolves conflicts and fixes what newly fails, in one
         new commit. Each later repair needs this command again.
@@ -99,7 +99,7 @@ DESCRIPTIONS = {
         Link two items. The link reads like a sentence: ITEM depends-on OTHER. OTHER may be several items.
 
         Common relations are depends-on, part-of, implements and relates; docs/reference/commands.md#relations
-        lists all. The form of comments works too, and means the same: OTHER as RELATION from ITEM.
+        lists all. `ecos link OTHER as RELATION from ITEM`, the order of the comment `/ecos link`, means the same.
     """,
     "unlink": """
         Remove the links that lead from ITEM to OTHER. If OTHER is suggested for the plan ITEM, reject it for good.
@@ -107,12 +107,12 @@ DESCRIPTIONS = {
         With a RELATION, such as depends-on, only that link is removed. ITEM RELATION OTHER means the same.
     """,
     "confirm": """
-        Link OTHER, which is suggested for the plan ITEM, or count its unconfirmed mentions in ITEM as links.
+        Accept a link that ecos has only guessed: add the suggested item OTHER to the plan ITEM.
 
         OTHER may be several items. "all" takes every suggestion that `ecos status ITEM --all` lists.
 
-        A mention is unconfirmed if ecos only guesses that it states a link. Your confirmation holds until the
-        text of the mention changes. With a RELATION, ITEM RELATION OTHER means the same.
+        If the text of ITEM names OTHER, and ecos is not sure that this states a link, the command confirms that
+        link until the text changes. `ecos confirm ITEM RELATION OTHER` confirms only one of several.
     """,
     "undo": """
         Undo the last change that ecos made at ITEM, if it is at most a day old.

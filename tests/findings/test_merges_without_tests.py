@@ -12,7 +12,7 @@ from tests.findings.harness import Night
 pytestmark = pytest.mark.slow
 DOCUMENTS = FileCheck(1, changes_only_documents=True)
 NO_TEST_NEEDED = "Only documents and data change, which need no test."
-ONLY_FILE_CHECK = "Without a test command, ecos only checks that the changed files stay readable."
+ONLY_FILE_CHECK = "Without a test command, ecos only checks that the changed files still parse."
 
 
 def push_without_tests(files):

@@ -71,3 +71,10 @@ def test_link_from_the_terminal_does_not_name_the_account_of_the_machine() -> No
 
     assert "by operator" in reasons
     assert "root" not in reasons
+
+
+def test_link_without_a_relation_is_not_answered_with_the_syntax_of_comments() -> None:
+    refusal = answered("link", "WAZAA#2", "FLUENCE#1")
+
+    assert "`part-of`" in refusal
+    assert "/ecos" not in refusal

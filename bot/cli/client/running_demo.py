@@ -114,7 +114,7 @@ def redirect_to_demo(environment: Mapping[str, str], command: str) -> Mapping[st
         )
         return environment
     newest_note = f", the newest of {len(demos)}" if demos[1:] else ""
-    waiting_note = "" if ready else " It is still starting: answer any question in its terminal. This command waits."
+    waiting_note = "" if ready else " It is still starting, and may ask something in its terminal. This command waits."
     _print_to_stderr(f"Using the simulated GitHub at {demo.url}{newest_note}.{waiting_note}")
     if command in COMMANDS_PREFERRING_SCAN and _read_mtime(_LOCAL_DATA_FOLDER / _LEDGER_FILE_NAME):
         _print_to_stderr(f"For your scan, set ECOS_DATA_DIR={_LOCAL_DATA_FOLDER}")

@@ -128,8 +128,9 @@ def merge_command(
 
     If a branch, its base or a library has moved since the last test, the result of the merge is tested first. That
     needs `ecos up` or `ecos run`. Without one, the command says why and returns, and your request stands.
-    If a pull request was tested with the new code of a library, the command moves that pin. If that needs your
-    release or your own move, and the tests pass with the old pin, it asks whether to wait. With --yes, the pin stays.
+    If a pull request was tested with the new code of a library, the command updates that dependency. If you must
+    first release the library or update the version by hand, and the tests pass with the old version, it asks whether
+    to wait. With --yes, the old version stays.
     """
     if is_in_agent_run(environment):
         raise UserMistake("only a person can ask for a merge: leave your changes, and exit")
@@ -179,7 +180,7 @@ def _confirm_and_merge(environment: Mapping[str, str], asked: ListMerge, sleep_g
         raise UserMistake("nothing was merged")
     call_as_operator(environment, REQUEST_OPERATION, _build_request(asked, merge_list))
     print_safe_text(
-        f"Merging. ecos goes on after Ctrl+C.\n  Cancel: `ecos merge '{merge_list.item}' --cancel`", err=True
+        f"Merging. ecos goes on after Ctrl-C.\n  Cancel: `ecos merge '{merge_list.item}' --cancel`", err=True
     )
     with closing(sleep_guard), _prepare_jobs(environment, merge_list) as do_due_jobs:
         final_state = _follow_merge(environment, asked.item, sleep_guard, do_due_jobs)

@@ -273,6 +273,6 @@ def _describe_test_conditions(tested: PassConditions) -> Iterator[str]:
     for sibling in tested.siblings:
         version = f"{sibling.repository} at {sibling.commit[:SHORT_SHA_LENGTH]}"
         if sibling.stands_in_for:
-            yield f"      With {version} in place of {sibling.stands_in_for}"
+            yield f"      Tested against {version}, not the pinned version of {sibling.stands_in_for}"
         else:
             yield f"      With the checkout of {version}"

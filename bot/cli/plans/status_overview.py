@@ -78,8 +78,8 @@ def describe_unlisted_plans(ledger: LedgerView, items: Iterable[IssueId]) -> Ite
         name = str(get_issue_ref(ledger.state, newest))
         more = f" The same holds for {_format_plural(len(unlisted) - 1, 'other issue')}." if unlisted[1:] else ""
         yield (
-            f"{name} has parts, but is not listed as a plan, since it is not tracked.{more}\n"
-            f"  Track it: {quote_command('track', name)}"
+            f"{name} has sub-issues or other work, but is not listed as a plan.{more}\n"
+            f"  List it: {quote_command('track', name)}"
         )
 
 

@@ -89,8 +89,7 @@ def test_issue_with_parts_that_is_no_master_issue_says_how_to_get_it_listed(show
 
     for arguments in ((), ("WAZAA#31",)):
         shown = show_on_terminal(harness, *arguments)
-        assert "WAZAA#31 has parts, but is not listed as a plan" in shown
-        assert "since it is not tracked" in shown
+        assert "WAZAA#31 has sub-issues or other work, but is not listed as a plan" in shown
         assert "track 'gerivdb/WAZAA#31'`" in shown
     harness.comment("anna", "WAZAA#31", "/ecos track")
     harness.settle()

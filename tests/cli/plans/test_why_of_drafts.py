@@ -51,7 +51,7 @@ def test_why_command_traces_draft_from_request_to_its_replacement(drafted: Playe
     assert in_order(
         told,
         "anna (admin access) asked for a draft (link-theory) for docs#8, to be kept up to date",
-        "ecos noted the facts to write it from\n    3 about the plan and 2 about the work",
+        "ecos read the plan and its work\n    3 about the plan and 2 about the work",
         "which work matches which part of the plan",
         f"drafted {kept.draft}, citing 2 items",
         f"anna (admin access) approved draft {kept.draft}\n    in thumb:",
@@ -85,7 +85,7 @@ def test_why_command_lists_all_drafts_of_an_issue(drafted: PlayedStory, why: Tol
         f"draft {third}: the section stands in the body",
         "History",
     )
-    assert "noted the facts" not in told.partition("History")[0], "steps are for `ecos why DRAFT`"
+    assert "read the plan and its work" not in told.partition("History")[0], "steps are for `ecos why DRAFT`"
     assert first not in why("docs#3").partition("History")[0], "it was only asked for there"
 
 

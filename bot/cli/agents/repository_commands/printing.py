@@ -18,7 +18,7 @@ _STACK_FRAME = re.compile(r"\s+at \S")
 
 def format_base_test(test: BaseTest) -> list[str]:
     """Return a line for each command, with its first failed tests or else its last output, and then the outcome."""
-    lines = [f"The commands of {test.repository} on {test.branch}:"] if test.commands else []
+    lines = [f"Tests of {test.repository}, as they run on {test.branch} today:"] if test.commands else []
     for result in test.commands:
         lines.append(f"  {describe_command_result(result)}")
         if result.outcome is CommandOutcome.OLD_FAILURES:

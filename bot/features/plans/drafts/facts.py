@@ -206,7 +206,7 @@ class CrewAnswered(Fact):
 
     def describe(self, log: LogFormatter) -> str:
         if self.step in BRIEF_STEPS:
-            return f"draft {self.draft}: ecos noted the facts to write it from; `ecos why {self.draft}` says more"
+            return f"draft {self.draft}: ecos read the plan and its work; `ecos why {self.draft}` says more"
         if self.step in (LOOKUPS_STEP, COMPARISON_STEP):
             return f"draft {self.draft}: {describe_step(self.step)}"
         calls = f", {self.spent.calls} calls, {self.spent.tokens} tokens" if self.spent.calls else ""

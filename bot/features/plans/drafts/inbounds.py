@@ -22,7 +22,7 @@ _OWN_STEP_DESCRIPTIONS = {
     LOOKUPS_STEP: "ecos noted which files the planner read",
     VERIFIER_STEP: "ecos checked the proposed issues",
     COMPARISON_STEP: "ecos noted which work matches which part of the plan",
-} | dict.fromkeys(BRIEF_STEPS, "ecos noted the facts to write it from")
+} | dict.fromkeys(BRIEF_STEPS, "ecos read the plan and its work")
 
 
 def describe_step(step: str) -> str:

@@ -125,7 +125,7 @@ def test_merge_without_a_test_command_says_whether_the_files_are_checked(files, 
     row = request_merge(harness)
     job = harness.wait_with_runner(20, has_tests=False)
 
-    assert row.test == "Without a test command, ecos only checks that the changed files stay readable."
+    assert row.test == "Without a test command, ecos only checks that the changed files still parse."
     assert harness.ask(ListMerge(PULL)).request[0].note.startswith("waits for the check of its changed files")
     report(harness, job, CommitProof(files=files), "no-command")
     harness.settle()
