@@ -1,6 +1,7 @@
 """Tests that comments are understood as people type them: French names, politeness, hints, terminal commands."""
 
 import unicodedata
+from unittest.mock import Mock
 
 import click
 import pytest
@@ -18,6 +19,7 @@ from bot.orchestrator.inputs.quoted_input import build_mistake_message
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.replies import render_reply
 from bot.record.message import MistakeKind
+from bot.record.snapshots import RepositorySnapshot
 from bot.state.model import State
 from bot.text.relations import build_grammar_settings, strip_accents
 
@@ -35,9 +37,9 @@ def parse_mistake(words: str) -> CommandMistake:
     return mistake
 
 
-def render_reply_to_mistake(words: str) -> str:
+def render_reply_to_mistake(words: str, where: RepositorySnapshot | None = None) -> str:
     message = build_mistake_message(parse_mistake(words), TextId("comment"))
-    return render_reply((message,), Audience(State(), lambda _: f"/ecos {words}", "https://github.com"))
+    return render_reply((message,), Audience(State(), lambda _: f"/ecos {words}", "https://github.com", where=where))
 
 
 @pytest.mark.parametrize("name", FRENCH_NAMES)
@@ -211,7 +213,7 @@ def test_commands_for_a_batch_have_french_names():
 
 
 def test_reply_to_a_bare_pair_of_items_shows_both_right_forms() -> None:
-    reply = render_reply_to_mistake("link #32 #33 as blocks")
+    reply = render_reply_to_mistake("link #32 #33 as blocks", where=Mock(RepositorySnapshot))
 
     assert "`/ecos link #2 blocks #3`" in reply
     assert "`/ecos link #2, #3 as blocks`" in reply
