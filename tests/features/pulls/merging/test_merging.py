@@ -266,7 +266,7 @@ def test_merge_page_merges_only_the_commits_it_displayed():
     page = f"/merge/gerivdb/{desk.plan.replace('#', '/')}"
     anna = Visitor(desk, "anna")
     shown = anna.json(page)["shown"]
-    assert "To merge, in this order" in anna.html(page)
+    assert "To merge, each after" in anna.html(page)
     assert Visitor(desk, "tom").post(page, shown=shown).status_code == 403
     desk.act(acts.SetRole("anna", parse_issue_name(THIRD).repo, "rita", Permission.WRITE))
     assert Visitor(desk, "rita").post(page, shown=shown).status_code == 400

@@ -133,3 +133,13 @@ def test_merge_page_refreshes_itself_only_while_a_merge_is_going_on():
     desk.settle()
     assert refresh().headers["hx-refresh"] == "true"
     assert "live.js" not in anna.html(page)
+
+
+def test_merge_page_names_no_option_for_which_it_has_a_control():
+    desk = MergeHarness()
+    desk.end_checks(conclusion="failure")
+    anna, page = Visitor(desk, "anna"), locate("merge", desk)
+
+    assert any("--without-ci" in row["note"] for row in anna.json(page)["pulls"])
+    assert "without_ci=yes" in anna.html(page)
+    assert "--without-ci" not in anna.html(page)

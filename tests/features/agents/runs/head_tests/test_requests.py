@@ -155,7 +155,7 @@ def test_turning_the_key_on_for_22_repositories_writes_nothing_and_costs_no_requ
 def test_comment_has_the_pull_request_tested_once_without_a_check():
     harness = OwnPullHarness(MERGE_ENABLED_POLICY)
     harness.open_pull()
-    assert "while `ecos up` or `ecos run` is running" in harness.tell("/ecos plan")
+    assert "`ecos up` or `ecos run` is running" in harness.tell("/ecos plan")
     take_job(harness)
 
     assert "A runner has been asked to test" in harness.tell("/ecos plan")
