@@ -332,7 +332,7 @@ class TerminalCommandAnswered(Fact):
     messages: tuple[Message, ...]
 
     def describe(self, log: LogFormatter) -> str:
-        return "the terminal was answered"
+        return "ecos replied to a command typed on the terminal"
 
 
 @kind("reply-withheld")

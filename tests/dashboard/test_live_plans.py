@@ -65,7 +65,7 @@ def test_dormant_and_empty_plans_are_collapsed_into_one_summary_line(
     screen = capsys.readouterr().out
     assert "Busy" in screen
     assert "Asleep" not in screen
-    assert "1 dormant (FLUENCE#1), 1 empty (WAZAA#29)" in screen
+    assert "1 dormant (FLUENCE#1), 1 without issues yet (WAZAA#29)" in screen
 
     show_plans(report_plans(harness), unfold=True, are_detected=False)
     assert "Asleep" in capsys.readouterr().out

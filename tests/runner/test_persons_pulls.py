@@ -99,7 +99,7 @@ async def test_broken_test_is_mended_in_one_commit_which_merges_without_another_
         test_runs = desk.read("runs")
         code, output = await desk.merge()
         assert code == 0, output
-        assert "ecos first tests the result" in output
+        assert "ecos first runs the tests on the merged code" in output
         assert (desk.machine.lab.files("api")["a.txt"], desk.read("runs")) == ("two\n", test_runs)
 
 

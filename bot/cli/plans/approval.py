@@ -47,7 +47,7 @@ from bot.work.runnable import list_issues_to_run
 
 _NOT_APPROVED = "Nothing was approved. The draft stays open."
 _TOGETHER_ANSWERS = """Choose how the agents deliver the work:
-  Yes: the issues of a repository share one pull request, and none waits for a merge to start.
+  Yes: the issues of a repository share one pull request, and an issue starts once its blockers are pushed.
   No: each issue gets its own pull request, and starts once its blockers are merged."""
 TOGETHER_OPTION = click.Option(
     ["--together/--no-together"],

@@ -121,15 +121,22 @@ def show_plans(plans: list[ScannedPlan], *, unfold: bool, are_detected: bool) ->
         for plan in listed
     ]
     print_safe_text("")
-    print_table(("item", "title", "done", "blocked", "in progress", "ready", "other"), rows)
+    print_table(("item", "title", "done", "blocked", "in progress", "ready", _name_last_column(listed)), rows)
     if not unfold and (folded := _summarize_idle_plans(plans)):
         show_note(folded, err=False)
 
 
 def _count_table_columns(parts: OpenParts) -> tuple[int, int, int, int]:
-    """Sum ``parts`` into the four columns that fit a narrow terminal: blocked, in progress, ready and other."""
+    """Sum ``parts`` into the four columns that fit a narrow terminal: blocked, in progress, ready and the rest."""
     in_progress = parts["in_progress"] + parts["in_review"]
     return parts["blocked"], in_progress, parts["ready"], parts["on_hold"] + parts["unfiled"]
+
+
+def _name_last_column(plans: list[ScannedPlan]) -> str:
+    """Name the column that sums up work on hold and unfiled tasks by what it has for ``plans``."""
+    if not any(plan["open_parts"]["unfiled"] for plan in plans):
+        return "on hold"
+    return "hold/unfiled" if any(plan["open_parts"]["on_hold"] for plan in plans) else "not filed"
 
 
 def _render_table_progress(plan: ScannedPlan) -> Text:
@@ -158,7 +165,8 @@ def _summarize_idle_plans(plans: list[ScannedPlan]) -> str:
     for kind in (PlanLiveness.DORMANT, PlanLiveness.EMPTY):
         if names := [_strip_owner(plan["item"]) for plan in idle_plans if plan["activity"] == kind]:
             more = ", …" if names[MAX_FOLDED_NAMES:] else ""
-            groups.append(f"{len(names)} {kind} ({', '.join(names[:MAX_FOLDED_NAMES])}{more})")
+            label = "without issues yet" if kind is PlanLiveness.EMPTY else kind
+            groups.append(f"{len(names)} {label} ({', '.join(names[:MAX_FOLDED_NAMES])}{more})")
     return f"{', '.join(groups)}\n  Show all: `{get_program_name()} status --all`" if groups else ""
 
 

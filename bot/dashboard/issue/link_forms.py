@@ -32,7 +32,9 @@ _RELATION_BY_VERDICT = {"related": Relation.RELATES, "duplicate": Relation.DUPLI
 _NO_ACCESS_MESSAGE = message(
     "You need triage access to the repository of one item, and its readers must be able to see the other."
 )
-_NO_SUCH_ITEM_MESSAGE = message("No other issue or pull request has this name. Type one such as api#12, or its URL.")
+_NO_SUCH_ITEM_MESSAGE = message(
+    "ecos finds no such issue or pull request to link. Type one such as api#12, or its URL."
+)
 
 
 async def _handle_typed_link(viewer: Viewer, request: Request) -> str:

@@ -106,6 +106,13 @@ def test_item_shows_what_moves_beside_the_step_of_a_person(show_on_terminal):
     assert shown.index("Your turn: ") < shown.index(f"works on {night.issues[0]}")
 
 
+def test_plan_that_is_ready_for_review_names_the_command_for_that(show_on_terminal):
+    night = NightHarness([Work("Store it")])
+    night.do_next_issue()
+
+    assert f" plan 'gerivdb/{night.plan}'`" in show_on_terminal(night, night.plan)
+
+
 def test_overview_says_which_plan_is_ready_for_review(show_on_terminal):
     night = NightHarness([Work("Store it")])
     night.comment_and_settle("anna", night.plan, "/ecos track")

@@ -184,7 +184,7 @@ async def test_newcomer_gets_from_a_sentence_to_a_closed_plan_by_clicks_alone(ch
         laptop.scripts.pause_agents(is_paused=True)
         await approve_edited_proposal(browser)
         plan = await browser.take(("text", "0 of 3 ready for review"), ("text", "Agents at work"))
-        assert "Show agents and test commands" not in plan.text  # Run would start nothing.
+        assert "Check that agents can start" not in plan.text  # Run would start nothing.
         laptop.scripts.pause_agents(is_paused=False)
         await send_line_remarks(browser, laptop)
         await return_to_review(browser, "3 of 3 ready for review")
