@@ -98,8 +98,10 @@ DESCRIPTIONS = {
     "link": """
         Link two items. The link reads like a sentence: ITEM depends-on OTHER. OTHER may be several items.
 
-        Common relations are depends-on, part-of, implements and relates; docs/reference/commands.md#relations
-        lists all. `ecos link OTHER as RELATION from ITEM`, the order of the comment `/ecos link`, means the same.
+        depends-on blocks ITEM, and part-of and implements make it work of OTHER. The relations relates, uses,
+        integrates and feeds are for information only; docs/reference/commands.md#relations lists all.
+
+        `ecos link OTHER as RELATION from ITEM`, the order of the comment `/ecos link`, means the same.
     """,
     "unlink": """
         Remove the links that lead from ITEM to OTHER. If OTHER is suggested for the plan ITEM, reject it for good.

@@ -176,7 +176,7 @@ def refuse_moved_or_emptied_ledger(folder: Path) -> None:
     """
     if get_local_group_path(folder).exists():
         raise Misconfigured(
-            f"{folder} has a group: start it with `ecos orchestrate`; docs/reference/machines.md says how to leave it"
+            f"{folder} has a group. docs/reference/machines.md says how to leave it.\n  Start it: `ecos orchestrate`"
         )
     ledger = get_ledger_path(folder)
     replica_id_path = folder / _REPLICA_ID_FILE

@@ -58,7 +58,7 @@ def test_what_passed_is_one_line_that_opens():
     page = read_review(play_morning([FEATURE]))
 
     assert (
-        "✓ Tests passed: npm test npx tsc --noEmit written by AI 2 of 2 criteria met, the reviewer has no"
+        "✓ Tests passed: npm test npx tsc --noEmit written by AI 2 of 2 criteria met, an AI review found no"
         in page.unfolded
     )
     for detail in ("no weakened test", "Without the option, nothing changes", "41 passed in 0.52s", "Long titles"):

@@ -48,7 +48,7 @@ def test_page_and_its_json_list_the_suggestions_and_only_triagers_get_buttons(ha
     data = Visitor(harness, "rita").json(PAGE)
 
     assert "Mail &lt;b&gt;invoices" in page
-    assert "2 are not in the progress" in page
+    assert "counts toward the plan once you confirm it" in page
     assert CONFIRM not in page
     assert "2 suggestions to check" in Visitor(harness, "rita").html("/")
     assert data["summary"]["suggestions"] == 2

@@ -268,5 +268,5 @@ def _render_item_details(row: ItemStatus, ledger: LedgerView) -> Iterator[str]:
     name = get_issue_ref(ledger.state, row.item) or row.item
     if row.links:
         yield f"who linked what, and where: {get_program_name()} why '{name}'"
-    changed = f"last changed by entry {row.changed} of ecos's log" if row.changed else "not yet in the log"
-    yield f"{name}, {changed}; as of entry {ledger.state.applied_index}"
+    changed = f"last changed by entry {row.changed}" if row.changed else "not yet in the log"
+    yield f"{name} in the event log ({get_program_name()} log): {changed}; as of entry {ledger.state.applied_index}"

@@ -55,7 +55,7 @@ def invitation(stage: DemoRun) -> str:
         "2. Answer an agent's question. Then press Review the pull requests.\n"
         "3. ecos flags one. Click the number of line 3 in limits.py, and send feedback.\n"
         "4. When the agent has fixed it, press Merge. ecos updates a dependency too.\n"
-        f"On the terminal, this names each next step: {ecos} status {shell_quote('Gateway#10')}\n"
+        f"   {ecos} status {shell_quote('Gateway#10')}    # names each step for the terminal\n"
     )
     batch = (
         "- Change all 22 repositories. Then approve, review and merge on the dashboard:\n"
@@ -65,14 +65,13 @@ def invitation(stage: DemoRun) -> str:
         f"{path if stage.git else NO_GIT}\n"
         "More to try, with the commands in another terminal:\n"
         f"{batch if stage.git else ''}"
-        f"- Ask in a comment on WAZAA#29 what can start: {url}/{PLAN.name}\n"
-        "    /ecos ready\n"
+        f"- Comment `/ecos ready` on WAZAA#29: {url}/{PLAN.name}\n"
         "- Close the plan FLUENCE#20, and ecos proposes an update in WAZAA#29.\n"
         "- Find which work implements the plan in WAZAA#29, and what is missing:\n"
         f"    {ecos} docs --link-theory --issue {shell_quote('WAZAA#29')}\n"
         f"{describe_draft(stage.bot.settings.crews)}\n"
         + "".join(f"{stop.title}: {url}/{stop.name}\n" for stop in (GATE, DRAFT))
-        + f"{DASHBOARD.title}: {stage.run.dashboard}\n\n"
+        + f"{DASHBOARD.title}: {stage.run.dashboard}\n"
         "GitHub is simulated, at 6 November 2025. Issues are invented, agents scripted."
     )
 
