@@ -20,6 +20,7 @@ from bot.features.oversight.awareness.ranking import list_need_signals
 from bot.features.oversight.awareness.reviews import count_doubtful_issues
 from bot.features.oversight.awareness.signal import AwarenessRuleId
 from bot.features.oversight.review.issue_review import name_item
+from bot.features.pulls.merging.request.check_waivers import find_requested_item
 from bot.features.pulls.merging.texts import lay_out_stage
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_sequence import MergeStep, compute_merge_sequence, is_pull
@@ -208,6 +209,7 @@ def _describe_merge_request(pull: IssueId, viewer: Viewer) -> MergeRow | None:
         stage=requested.stage.value,
         words=str(fit_on_one_line(lines)),
         fact=str(get_fact(lines)),
+        asked_for=viewer.describe_item(find_requested_item(pull, viewer.audience)),
         needs_nobody=requested.stage is MergeStage.WAITING
         and (not requested.note or requested.note.cause in _CAUSES_THAT_PASS),
     )

@@ -39,6 +39,8 @@ class MergeRow:
     words: str
     fact: str
     """The ``words`` without their commands, since the row leads to the review."""
+    asked_for: NamedItem
+    """The plan or pull request whose merge was requested. After a stop, that is the one to merge again."""
     needs_nobody: bool
     """Whether the merge waits only for ecos or for running checks."""
 

@@ -79,9 +79,12 @@ def test_stop_follows_its_cause_without_a_push_to_the_pull_request():
 
     desk.act(acts.WriteFile("anna", parse_issue_name(THIRD).repo, "a.py", None))
     desk.settle()
-    for text in (read_brief(desk), *list_notes(desk).values(), Visitor(desk, "anna").html("/")):
-        assert "can be merged now" in text
+    home = Visitor(desk, "anna").html("/")
+    assert f'href="/review/gerivdb/{desk.plan.replace("#", "/")}"' in home
+    for text in (read_brief(desk), *list_notes(desk).values()):
         assert f"gerivdb/{desk.plan}" in text
+    for text in (read_brief(desk), *list_notes(desk).values(), home):
+        assert "can be merged now" in text
         assert "merge it alone" not in text
         assert "has a conflict" not in text
     assert desk.list_merged() == []
