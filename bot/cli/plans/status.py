@@ -269,4 +269,4 @@ def _render_item_details(row: ItemStatus, ledger: LedgerView) -> Iterator[str]:
     if row.links:
         yield f"who linked what, and where: {get_program_name()} why '{name}'"
     changed = f"last changed by entry {row.changed}" if row.changed else "not yet in the log"
-    yield f"{name} in the event log ({get_program_name()} log): {changed}; as of entry {ledger.state.applied_index}"
+    yield f"For debugging with {get_program_name()} log: {name}, {changed}; as of entry {ledger.state.applied_index}"

@@ -62,8 +62,9 @@ def invitation(stage: DemoRun) -> str:
         f'    {ecos} split "{BATCH_SENTENCE}" --no-plan\n'
     )
     return (
-        f"{path if stage.git else NO_GIT}\n"
+        f"{path if stage.git else NO_GIT}"
         "More to try, with the commands in another terminal:\n"
+        f"    {ecos} status {shell_quote('DevTools#162')}    # suggests an issue to link to this plan\n"
         f"{batch if stage.git else ''}"
         f"- Comment `/ecos ready` on WAZAA#29: {url}/{PLAN.name}\n"
         "- Close the plan FLUENCE#20, and ecos proposes an update in WAZAA#29.\n"
