@@ -333,7 +333,7 @@ def test_conflict_is_no_request_for_changes_and_its_repair_repeats_no_decision(c
     show_review(Visitor(harness, "anna").json(path_of(harness)))
     printed = capsys.readouterr().out
     assert "It has a conflict with its base branch." in printed
-    assert "an open request for changes" not in printed
+    assert "requested changes" not in printed
 
     harness.act(acts.Push("anna", WAZAA, 60, rebase=True))
     deliver(harness, repair, "DECISION: Cents\nDECISION: Euros")

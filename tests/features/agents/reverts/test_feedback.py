@@ -179,4 +179,4 @@ def test_revert_that_needed_no_change_is_not_offered_as_the_way_back():
 
     reply = harness.tell("/ecos revert", THIRD)
 
-    assert ("Reverted already" in reply, "To restore" in reply) == (True, False)
+    assert ("Reverted already" in reply, "Restore the work" in reply) == (True, False)

@@ -114,7 +114,7 @@ def test_revert_of_reverted_work_changes_nothing_and_says_what_restores_it():
 
     restoring, _ = harness.request_revert(revert)
     refusal = read_refusal(harness, THIRD)
-    assert (f"comes back with the merge of {restoring}" in refusal, "To restore" in refusal) == (True, False)
+    assert (f"comes back with the merge of {restoring}" in refusal, "Restore the work" in refusal) == (True, False)
 
 
 def test_work_that_a_person_reverts_on_github_is_not_reverted_again():
