@@ -192,7 +192,7 @@ def _print_ready_tables(result: ReadyList) -> None:
 
 
 def _describe_taken(row: ItemRow) -> str:
-    """Say who has an item, such as "claimed by kiva until …", or else why it is in progress."""
+    """Say who has an item, such as "claimed by kilo until …", or else why it is in progress."""
     if not (status := row.get("status")):
         return "; ".join(row.get("reasons", ()))
     parts = (
