@@ -55,7 +55,8 @@ async function operate(control, role, text) {
 }
 
 async function follow(path, steps) {
-  if (path !== null) await page.goto(home + path);
+  // The page of a merge loads itself once more at the end, which aborts a visit that has just begun.
+  if (path !== null) await page.goto(home + path).catch(() => page.goto(home + path));
   for (const [role, name, text] of steps) {
     if (role === "audit") {
       // A page that waits, as for a proposal, loads itself once more at the end.
