@@ -158,7 +158,7 @@ def test_preflight_promises_a_script_one_attempt_and_no_search_for_commands():
 
 def test_preflight_calls_a_profile_that_is_no_script_an_agent():
     preflight = Preflight(agents=(ExpectedAgent("kilo", ProfileLimits(attempts=3), is_connected=True),))
-    assert describe_settings(preflight)[0].startswith("Agent kilo, ")
+    assert describe_settings(preflight)[0].startswith("The agent profile `kilo` ")
 
 
 def test_script_is_not_asked_to_find_test_commands(tmp_path):
