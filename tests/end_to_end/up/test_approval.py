@@ -135,7 +135,7 @@ async def test_waiting_runner_starts_no_issue_of_an_approved_split_alone(laptop)
         await up.says("Nothing can start")
         shown = (
             "The draft for noor/core#1 has these issues:\n…Draw a chart\n"
-            f"Agent {AGENT}…\nnoor/app passes on main.\n…Approved…"
+            f"…agent profile…{AGENT}…\nnoor/app passes on main.\n…Approved…"
         )
         await run_to_its_end(laptop, "ecos approve", shown)
         (pull,) = await up.until(lambda: laptop.list_pulls("app"))

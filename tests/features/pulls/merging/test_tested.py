@@ -285,7 +285,7 @@ def test_only_the_promised_profile_can_report_and_only_on_the_current_order():
 def test_list_and_comment_say_who_tests_or_why_nobody_does():
     elsewhere = Agent("elsewhere", repositories=(parse_issue_name(SECOND).repo,))
     desk = RunnerDesk(policy=replace(MERGE_ENABLED_POLICY, agents=(elsewhere,)))
-    assert f"where `{PROFILE}` runs" in desk.read_announcement()
+    assert f"runs the agent `{PROFILE}`" in desk.read_announcement()
     desk.offer((RepositoryPattern("*/devtools", has_tests=False), *EVERYWHERE))
     assert "Without a test command" in desk.read_announcement()
     desk.offer(())
@@ -649,8 +649,8 @@ def test_pull_request_of_a_person_is_tested_by_an_agents_profile_before_a_script
     script = MergeTestRegistration("a-script", EVERYWHERE, has_wrapper=False, is_script=True)
     agent = MergeTestRegistration(PROFILE, EVERYWHERE, has_wrapper=has_wrapper)
 
-    assert f"where `{PROFILE}` runs" in desk.read_announcement(offers=(script, agent))
-    assert "where `a-script` runs" in desk.read_announcement(offers=(script,))
+    assert f"runs the agent `{PROFILE}`" in desk.read_announcement(offers=(script, agent))
+    assert "runs the agent `a-script`" in desk.read_announcement(offers=(script,))
     without_commands = replace(agent, patterns=(RepositoryPattern("*", has_tests=False),))
     assert ("a-script" in desk.read_announcement(offers=(script, without_commands))) != has_wrapper
 
@@ -663,7 +663,7 @@ def test_runner_of_a_script_does_not_take_the_test_that_was_announced_for_an_age
     script = offer_profile(replace(load_script(COPY_PROFILE, {}), name="a-script"), None, ["merge_test"])
     script = msgspec.structs.replace(script, patterns=same_commands)
     desk.ask(TakeJob(runner="side", profiles=(script,)))
-    assert f"where `{PROFILE}` runs" in desk.read_announcement()
+    assert f"runs the agent `{PROFILE}`" in desk.read_announcement()
     desk.merge(FIRST)
 
     assert desk.ask(TakeJob(runner="side", profiles=(script,))).job is None
