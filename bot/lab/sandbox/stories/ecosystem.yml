@@ -581,7 +581,7 @@ expect:
   - {kind: comment, on: "FLUENCE#20", contains: of 200 done, count: 1}
   - {kind: comment, on: "DevTools#162", count: 1}
   - {kind: text, on: plan, contains: "2 of 5 done · 1 in progress · 2 ready", because: "four entries that name an item, and ECOYSTEM#236, which has an unticked box of its own"}
-  - {kind: text, on: plan, contains: "Not in the total: 1 open task · 8 open subtasks · 1 blocker outside the plan"}
+  - {kind: text, on: plan, contains: "Not in the total: 1 open task with no issue · 8 open subtasks of its issues · 1 blocker outside the plan"}
   - {kind: text, on: plan, contains: "| [Agents#7]"}
   - {kind: text, on: "ECOYSTEM#236", contains: "1 of 3 done · 2 ready", because: "one is closed, one is not planned, one was reopened, and two lines of its checklist name no item"}
   - {kind: text, on: "FLUENCE#20", contains: "50 of 200 done · 150 ready", because: "two hundred frames; what it depends on is not its work"}
