@@ -149,7 +149,7 @@ async def test_round_only_reports_the_new_path_of_a_file_that_the_source_has_ren
         )
         orders = await shared.read_output("orders")
         assert f"has renamed {HOOK} to bin/check" in orders
-        assert "end any order for the old path" in orders
+        assert "end any recurring change for the old path" in orders
 
 
 async def test_round_leaves_a_deleted_file_away_and_its_review_names_that_and_who_changed_the_source(tmp_path):

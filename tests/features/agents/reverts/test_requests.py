@@ -246,6 +246,7 @@ def test_list_says_that_work_in_an_archived_repository_cannot_be_taken_back():
 
     assert f"gerivdb/{FIRST}" not in preview.pull_requests
     assert any(sentence.startswith("Cannot be reverted") and FIRST in sentence for sentence in preview.sentences)
+    assert any(FIRST in sentence and "Unarchive it" in sentence for sentence in preview.sentences)
 
 
 def count_effects(step):
