@@ -2,6 +2,6 @@
 
 from bot.system.lazy_imports import enable_lazy_imports
 
-__version__ = "0.7.0.dev0"
+__version__ = "0.7.0"
 
 enable_lazy_imports()
