@@ -136,10 +136,10 @@ def test_draft_of_the_demo_theory_has_no_false_pair_and_says_what_a_model_would_
     require_match(r"A model also reads the prose.*\n.*ECOS_LLM", opening)
 
 
-def list_documented_commands(*pages: str) -> list[str]:
-    """The commands in the console blocks of these pages, each once."""
-    blocks = (re.findall(r"(?ms)^```console\n(.*?)^```", (ROOT / page_path).read_text()) for page_path in pages)
-    lines = [line for page in blocks for block in page for line in block.splitlines()]
+def list_documented_commands(page: str) -> list[str]:
+    """The commands in the console blocks of ``page``, each once."""
+    blocks = re.findall(r"(?ms)^```console\n(.*?)^```", (ROOT / page).read_text())
+    lines = [line for block in blocks for line in block.splitlines()]
     lines = [line for line in lines if line.startswith("$ ")]
     return [*dict.fromkeys(re.sub(r"\s+# .*", "", line[2:]) for line in lines)]
 
@@ -148,10 +148,10 @@ def list_documented_commands(*pages: str) -> list[str]:
 def test_commands_in_the_readme_and_the_try_page_run_successfully(beside: Beside, tmp_path: Path) -> None:
     """The demo and ``make test`` are running already, so make only says what it would do.
 
-    ``tests/end_to_end/up`` runs ``ecos up``, also from an installed wheel. Signing in needs a person.
+    The README's other commands are about repositories of other projects, which the demo does not have.
     """
-    elsewhere = ("uv tool install .", "gh auth login --scopes workflow", "ecos up", "ecos demo")
-    lines = [line for line in list_documented_commands("README.md", "docs/try.md") if line not in elsewhere]
+    lines = [line for line in list_documented_commands("README.md") if line.startswith("make ")]
+    lines += list_documented_commands("docs/try.md")
     for line in (command for command in lines if command.startswith("make ")):
         said = subprocess.check_output([*line.split(), "--dry-run"], cwd=ROOT, text=True)
         assert {"make demo": "bin/ecos demo\n", "make test": "bin/pytest "}[line] in said
