@@ -50,12 +50,15 @@ from benchmarks import (
     teams,
     whole_path,
 )
+from benchmarks.everyday import measurement as everyday
+from benchmarks.everyday.table import format_table
 from benchmarks.harness import machine
 from benchmarks.harness.size import FULL, TINY, Size
 from benchmarks.history import command as history
 from bot.features.feature_list import register_features
 
 BENCHMARKS: dict[str, Callable[[Size], dict[str, Any]]] = {
+    "everyday": everyday.run,
     "whole-path": whole_path.run,
     "everywhere": everywhere.run,
     "look": look.run,
@@ -87,6 +90,7 @@ BENCHMARKS: dict[str, Callable[[Size], dict[str, Any]]] = {
     "plan-ranking": plan_ranking.run,
 }
 SIZES = {
+    "everyday": replace(FULL, repetitions=3),
     "whole-path": replace(FULL, repetitions=1),
     "everywhere": replace(FULL, repetitions=1),
     "look": replace(FULL, repetitions=1),
@@ -125,7 +129,9 @@ def main() -> int:
         size = replace(size, repetitions=said.repetitions)
     if said.folder:
         size = replace(size, folder=said.folder)
-    size = replace(size, repository=said.repository, case=said.case)
+    size = replace(size, repository=said.repository, case=said.case, parts=tuple(said.parts), built=said.built)
+    if said.items:
+        size = replace(size, tracker_items=tuple(said.items))
     load, started = os.getloadavg()[0], time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
     measure = partial(against.run, said.name, said.against) if said.against else BENCHMARKS[said.name]
     report = measure(size)
@@ -135,7 +141,10 @@ def main() -> int:
         "load": {"before": round(load, 2), "after": round(os.getloadavg()[0], 2)},
         "machine": machine.describe(size.folder or Path(gettempdir())),
     }
-    print(json.dumps(report) if said.json else json.dumps(report, indent=2))
+    if said.name == "everyday" and not (said.json or said.against):
+        print(format_table(report))
+    else:
+        print(json.dumps(report) if said.json else json.dumps(report, indent=2))
     return 0
 
 
@@ -152,6 +161,9 @@ def _arguments() -> argparse.Namespace:
     parser.add_argument("--folder", type=Path, help="where ledgers are written; a real disk")
     parser.add_argument("--repository", type=Path, help="a clone of a uv project, for commit-test")
     parser.add_argument("--case", choices=whole_path.CASE_NAMES, help="run only this case of whole-path")
+    parser.add_argument("--items", type=int, nargs="+", metavar="N", help="run everyday only with these sizes")
+    parser.add_argument("--parts", choices=everyday.PARTS, nargs="+", default=(), help="run only these of everyday")
+    parser.add_argument("--built", type=Path, metavar="FOLDER", help="keep and reuse the installations of everyday")
     parser.add_argument("--against", metavar="REVISION", help="run both in turn, and tell ratios")
     parser.add_argument("--tiny", action="store_true", help="only show that it runs")
     return parser.parse_args()

@@ -1,8 +1,6 @@
-"""``footprint``: the time until the bot is ready, its memory then and after a story, and how long commands take."""
+"""``footprint``: the time until the bot is ready and until its first reply, and its memory then and after a story."""
 
 import asyncio
-import os
-import statistics
 import subprocess
 import tempfile
 import time
@@ -30,11 +28,7 @@ STORY = Path(sandbox.__file__).parent / "stories/first.yml"
 QUIET = 3.0
 """Seconds without a request to GitHub after which the story counts as finished; comments are a second apart."""
 GLANCE = 0.005
-CLICK = "python -c 'import click'"
-COMMANDS = {f"ecos {word}": ("-m", "bot", word) for word in ("--help", "ready", "status")}
 FIRST_COMMAND = "first command"
-STATUS_WITHOUT_BOT = "ecos status, bot stopped"
-ROUNDS = 9
 
 
 def run(size: Size) -> dict[str, Any]:
@@ -42,26 +36,25 @@ def run(size: Size) -> dict[str, Any]:
     machine.pin(machine.LOAD_CORE)
     for _ in range(size.repetitions):
         with tempfile.TemporaryDirectory(prefix="bench-", dir=size.folder) as name:
-            rows.add("ecos serve", asyncio.run(_ecos(Path(name), size, rows)))
+            rows.add("ecos serve", asyncio.run(_ecos(Path(name), size)))
             rows.add(FIRST_COMMAND, asyncio.run(_time_first_command(Path(name))))
             if peers.probot() is not None:
                 rows.add("probot", _probot(Path(name)))
     missing = {} if peers.probot() else {"probot": peers.MISSING}
     return {
         "name": "footprint",
-        "ecos": rows.table(["ecos serve", FIRST_COMMAND, *COMMANDS, STATUS_WITHOUT_BOT]),
+        "ecos": rows.table(["ecos serve", FIRST_COMMAND]),
         "peers": rows.table(["probot"]) | missing,
-        "floor": {"python -c pass": {"ready_s": round(_seconds("-c", "pass"), 3)}} | rows.table([CLICK]),
+        "floor": {"python -c pass": {"ready_s": round(_time_bare_python(), 3)}},
         "ratios": {
             f"ecos / probot, {measure}": rows.ratio("ecos serve", "probot", measure)
             for measure in ("ready_s", "resident_mb")
-        }
-        | {f"{name} / {CLICK}": rows.ratio(name, CLICK, "run_s") for name in COMMANDS},
+        },
         "notes": {"story": STORY.stem, "environment": peers.as_deployed()[1]},
     }
 
 
-async def _ecos(folder: Path, size: Size, rows: Rows) -> Measures:
+async def _ecos(folder: Path, size: Size) -> Measures:
     story, key = load_story(STORY), town.private_key()
     world = World(seed(story, Identity(town.APP_ID, public_half(key), town.SECRET)))
     async with shell.running(world, None, None, _now) as box:
@@ -80,11 +73,8 @@ async def _ecos(folder: Path, size: Size, rows: Rows) -> Measures:
             await _play(story, box, size)
             await wait_until_quiet(world)
             measures["resident_after_story_mb"] = server.resident_mb()
-            await asyncio.to_thread(_commands, folder / "data", rows)
         finally:
             await asyncio.to_thread(server.__exit__, None, None, None)
-        stopped = [_seconds(*COMMANDS["ecos status"], data=folder / "data") for _ in range(ROUNDS)]
-        rows.add(STATUS_WITHOUT_BOT, {"run_s": statistics.median(stopped)})
         told = [entry.status for entry in world.journal if isinstance(entry, Delivered)]
         return measures | {"deliveries": len(told), "taken": sum(status < 300 for status in told)}
 
@@ -147,19 +137,9 @@ def _probot(folder: Path) -> Measures:
         return {"ready_s": ready, "resident_mb": server.resident_mb()}
 
 
-def _commands(data: Path, rows: Rows) -> None:
-    """Each beside the running bot and into a pipe, in turns with the floor: the median of all rounds."""
-    lines = {CLICK: ("-c", "import click"), **COMMANDS}
-    rounds = [[_seconds(*one, data=data) for one in lines.values()] for _ in range(ROUNDS)]
-    for name, times in zip(lines, zip(*rounds, strict=True), strict=True):
-        rows.add(name, {"run_s": statistics.median(times)})
-
-
-def _seconds(*arguments: str, data: Path | None = None) -> float:
-    environment = {**os.environ, "ECOS_DATA_DIR": str(data or "")}
+def _time_bare_python() -> float:
     start = time.perf_counter()
-    command = [peers.as_deployed()[0], *arguments]
-    subprocess.run(command, check=True, capture_output=True, env=environment)
+    subprocess.run([peers.as_deployed()[0], "-c", "pass"], check=True)
     return time.perf_counter() - start
 
 

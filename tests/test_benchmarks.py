@@ -17,7 +17,9 @@ import pytest
 from benchmarks import new_work
 from benchmarks.__main__ import SIZES
 from benchmarks.against import build_command
+from benchmarks.everyday.table import format_table
 from benchmarks.harness.claimants import Held, doubles
+from benchmarks.harness.report import Rows
 from benchmarks.harness.size import TINY
 from benchmarks.inputs.generated import Shape, generate
 from benchmarks.push_check import run_git
@@ -29,7 +31,17 @@ from tests.messaging import redis_servers
 pytestmark = pytest.mark.slow
 
 ROOT = Path(__file__).parents[1]
+EVERYDAY_READS = ("status", "status PLAN", "ready", "ready PLAN", "brief", "why ITEM", "graph PLAN", "plan PLAN")
+EVERYDAY_ACTS = ("split", "approve", "run", "stop", "repair", "drop", "merge", "revert", "docs", "doctor")
+EVERYDAY_PAGES = ("home", "plan as a tree", "plan as a board", "plan as a graph", "issue", "review", "search")
+EVERYDAY_ROWS = (
+    *(f"ecos {name}{suffix}" for name in EVERYDAY_READS for suffix in ("", ", no bot")),
+    *(f"ecos {name}" for name in (*EVERYDAY_ACTS, "answer", "up", "scan", "scan, again", "demo")),
+    *(f"/ecos {name}" for name in (*EVERYDAY_ACTS, "status", "ready", "why", "graph", "plan")),
+    *(f"page: {name}" for name in (*EVERYDAY_PAGES, "activity", "runs", "map")),
+)
 ROWS = {
+    "everyday": {f"{row} @ 30" for row in EVERYDAY_ROWS},
     "whole-path": {
         "plain",
         "planner and reviewer",
@@ -107,14 +119,7 @@ ROWS = {
         for viewer in ("", ", hidden repositories")
     },
     "scan": {"first scan", "second scan", "scan with delay", "2 repositories", "4 repositories"},
-    "footprint": {
-        "ecos serve",
-        "first command",
-        "ecos --help",
-        "ecos ready",
-        "ecos status",
-        "ecos status, bot stopped",
-    },
+    "footprint": {"ecos serve", "first command"},
     "reading": set(TEXTS),
     "checks": {"first checks of all", "the issue is closed: checks of its dependants"},
     "growth": {"after 1,000 events", "roll-up of 2,000 children"},
@@ -165,6 +170,20 @@ def test_issue_with_a_remark_runs_a_passing_command_three_times_and_one_without_
     runs = measured("whole-path", tmp_path, "--case", case)["ecos"][case]
 
     assert (runs["passing_runs"]["max"], runs["missing_runs"]["max"]) == (3, 1)
+
+
+def test_everyday_table_marks_missed_aims_and_cpu_that_grows_faster_than_the_items() -> None:
+    rows = Rows()
+    rows.add("ecos status @ 2000", {"wall_s": 0.31, "client_cpu_s": 0.1, "bot_cpu_s": 0.1})
+    rows.add("ecos status @ 20000", {"wall_s": 0.9, "client_cpu_s": 0.9, "bot_cpu_s": 1.3})
+    rows.add("page: home @ 2000", {"wall_s": 0.1, "bot_cpu_s": 0.1})
+    rows.add("page: home @ 20000", {"wall_s": 0.9, "bot_cpu_s": 0.9})
+    report = {"ecos": rows.table(rows.samples), "peers": {}, "ratios": {}, "load": {}, "machine": {}}
+
+    status, home = format_table(report).splitlines()[2:4]
+
+    assert re.findall(r"\S+!", status) == ["0.310!", "11.0!"]
+    assert re.findall(r"\S+!", home) == ["0.900!"]
 
 
 @pytest.mark.parametrize("name", SIZES)

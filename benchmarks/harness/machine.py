@@ -50,8 +50,7 @@ def pin(core: int | None) -> None:
 
 def cpu_seconds(pid: int) -> float:
     """CPU time of a process with all its threads, user and system."""
-    fields = _read_status_fields(pid)
-    return (int(fields[11]) + int(fields[12])) / TICKS
+    return time.clock_gettime((~pid << 3) | 2)  # Linux's clock_getcpuclockid. /proc counts only hundredths.
 
 
 def children_cpu_seconds(pid: int) -> float:

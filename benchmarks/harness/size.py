@@ -45,6 +45,12 @@ class Size:
     """How long a slow agent or reviewer of ``whole-path`` takes."""
     case: str | None = None
     """The only case of ``whole-path`` to run."""
+    tracker_items: tuple[int, ...] = (100, 2_000, 20_000)
+    """The sizes of the tracker in ``everyday``."""
+    parts: tuple[str, ...] = ()
+    """The only parts of ``everyday`` to run."""
+    built: Path | None = None
+    """Where ``everyday`` keeps the installation of each size for later runs."""
     folder: Path | None = None
     is_tiny: bool = False
     """Whether ``--tiny`` chose this size. A comparison of revisions passes that flag on."""
@@ -70,6 +76,7 @@ TINY = Size(
     kills=1,
     notes=2,
     scanned=20,
+    tracker_items=(30,),
     repositories=(2, 4),
     changed_repositories=(2,),
     planned=6,

@@ -1,4 +1,4 @@
-"""The command line of ecos for ``everywhere``: ``python -m benchmarks.servers.timed_ecos CLOCK COMMAND …``.
+"""The command line of ecos for benchmarks: ``python -m benchmarks.servers.timed_ecos CLOCK COMMAND …``.
 
 CLOCK is the file of a ``SkippingClock``. With ``unpaced`` in its place, time is real, and no call waits for a limit.
 """
@@ -31,5 +31,5 @@ def adjust_time(clock_file: str, *, runs_bot: bool) -> None:
 
 if __name__ == "__main__":
     clock_file = sys.argv.pop(1)
-    adjust_time(clock_file, runs_bot=sys.argv[1] == "up")
+    adjust_time(clock_file, runs_bot=sys.argv[1] in ("up", "serve"))
     sys.exit(main())

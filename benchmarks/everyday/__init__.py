@@ -1,0 +1,1 @@
+"""``everyday``: times the everyday commands, their comments and the main pages on trackers of several sizes."""
