@@ -189,16 +189,22 @@ def _is_roll_up_edited_by_others(inbound: CommentWritten, before: Situation) -> 
 
 def _find_linked_masters(changes: DecisionChanges, item: IssueId, masters: frozenset[IssueId]) -> Iterator[IssueId]:
     """Yield ``item`` if it is a master issue, and the master issues that are linked to it and may know of it."""
-    for master in masters:
-        is_linked = any(_are_linked(state, item, master) for state in (changes.before, changes.after))
-        if master == item or (is_linked and changes.readers.can_see_all((item.repo,), master.repo)):
-            yield master
+    linked = _select_linked_masters(changes.before, item, masters) | _select_linked_masters(
+        changes.after, item, masters
+    )
+    if item in masters:
+        yield item
+    yield from (master for master in linked if changes.readers.can_see_all((item.repo,), master.repo))
+
+
+def _select_linked_masters(state: State, item: IssueId, masters: frozenset[IssueId]) -> set[IssueId]:
+    """Return the ``masters`` that a link joins with ``item``. It reads the links or the masters, whichever is less."""
+    links = state.links_of.get(item, ())
+    if len(links) <= len(Relation) * len(masters):
+        return {end for link in links for end in (link.source, link.target) if end in masters}
+    return {master for master in masters if _are_linked(state, item, master)}
 
 
 def _are_linked(state: State, item: IssueId, master: IssueId) -> bool:
-    """Return whether a link joins ``item`` and ``master``. The cost does not depend on how many links ``item`` has."""
-    links = state.links_of.get(item, ())
-    if len(links) <= len(Relation):
-        return any(master in (link.source, link.target) for link in links)
     directions = ((master, item), (item, master))
     return any(Link(source, relation, target) in state.links for relation in Relation for source, target in directions)
