@@ -100,7 +100,7 @@ class LedgerReader:
         return tuple(page)
 
     def read(self, after: Index = START_INDEX, limit: int | None = None) -> Iterator[CommittedEntry]:
-        return map(_parse_entry_row, self.read_rows(after, limit))
+        return map(CommittedEntry.from_row, self.read_rows(after, limit))
 
     def read_rows(self, after: Index = START_INDEX, limit: int | None = None) -> Iterator[EntryRow]:
         return chain.from_iterable(self._read_row_chunks(after, limit))
@@ -118,10 +118,10 @@ class LedgerReader:
 
     def get_entry(self, index: Index) -> CommittedEntry | None:
         row = self._fetch_one(_SELECT_ENTRY, (index,))
-        return _parse_entry_row(row) if row else None
+        return CommittedEntry.from_row(row) if row else None
 
     def find_entries_by_key(self, key: str) -> tuple[CommittedEntry, ...]:
-        return tuple(_parse_entry_row(row) for row in self._fetch_all(_SELECT_BY_KEY, (key,)))
+        return tuple(CommittedEntry.from_row(row) for row in self._fetch_all(_SELECT_BY_KEY, (key,)))
 
     def find_index_at_time(self, instant: Instant) -> Index:
         """Return the index of the last entry that was recorded at or before ``instant``, by binary search.
@@ -196,7 +196,7 @@ class LedgerReader:
     def find_newest_entry(self, kind: str) -> CommittedEntry | None:
         """Return the newest committed entry of ``kind``, or None."""
         row = self._fetch_one(_SELECT_NEWEST_OF_KIND, (kind,))
-        return _parse_entry_row(row) if row else None
+        return CommittedEntry.from_row(row) if row else None
 
     def verify(self) -> LogCheck:
         checked_count = 0
@@ -265,10 +265,3 @@ def _build_like_pattern(word: str) -> str:
     """Return the LIKE pattern for texts that contain ``word``."""
     literal = re.sub("([!%_])", r"!\1", word)
     return f"%{literal}%"
-
-
-def _parse_entry_row(row: EntryRow) -> CommittedEntry:
-    index, term, kind, key, payload, recorded_at, first = row
-    return CommittedEntry(
-        Entry(index=index, term=term, kind=kind, key=key, payload=payload, recorded_at=recorded_at), first == 1
-    )

@@ -43,6 +43,12 @@ class CommittedEntry(Record):
     first: bool
     """False if an entry with the same kind and key was committed before, within the retention period."""
 
+    @staticmethod
+    def from_row(row: EntryRow) -> CommittedEntry:
+        index, term, kind, key, payload, recorded_at, first = row
+        entry = Entry(index=index, term=term, kind=kind, key=key, payload=payload, recorded_at=recorded_at)
+        return CommittedEntry(entry, first == 1)
+
     def to_row(self) -> EntryRow:
         """Return the entry and ``first`` as one flat tuple."""
         entry = self.entry

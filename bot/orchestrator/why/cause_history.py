@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from bot.basics.record import Record, get_field_values
-from bot.basics.vocabulary import Index, IssueId, Term
+from bot.basics.vocabulary import DraftId, Index, IssueId, Term
 from bot.log.history import HistoryReader
 from bot.log.port import TERM_STARTED
 from bot.orchestrator.runtime.recovery import recover_state
@@ -48,12 +48,23 @@ def find_cause(subject: str, history: HistoryReader) -> str | None:
 
 def find_decisions_about_item(item: IssueId, history: HistoryReader) -> Iterator[tuple[str, Received | None, Decided]]:
     """Yield the decisions that have a fact or an action about ``item``, each with its cause and its inbound."""
-    for committed in history.read():
-        if committed.entry.kind == _DECIDED_KIND:
-            decided = codec.decode(committed.entry)
+    for decided in search_decisions(item, history):
+        if contains_item(decided.facts, item) or contains_item(decided.actions, item):
+            yield decided.cause, _find_received_payload(decided.cause, history), decided
+
+
+def search_decisions(value: IssueId | DraftId, history: HistoryReader) -> Iterator[Decided]:
+    """Yield the decisions in which ``value`` is stored, also if it is only among what they observed.
+
+    Equal values have equal bytes in the log, so no other entry needs to be decoded.
+    """
+    stored_value = codec.encode_document(value)
+    for row in history.read_rows():
+        _, _, kind, _, payload, _, _ = row
+        if kind == _DECIDED_KIND and stored_value in payload:
+            decided = codec.decode(CommittedEntry.from_row(row).entry)
             assert isinstance(decided, Decided)
-            if contains_item(decided.facts, item) or contains_item(decided.actions, item):
-                yield decided.cause, _find_received_payload(decided.cause, history), decided
+            yield decided
 
 
 def contains_item(value: Any, item: IssueId) -> bool:

@@ -5,7 +5,7 @@ command, and the section. They are found by the facts that name the draft.
 """
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Container, Iterator, Sequence
 from itertools import zip_longest
 
 from bot.basics.record import Record
@@ -18,17 +18,18 @@ from bot.features.plans.drafts.facts import CrewAnswered, DraftAsked, DraftFact,
 from bot.features.plans.drafts.inbounds import BRIEF_STEPS, COMPARISON_STEP, LOOKUPS_STEP, VERIFIER_STEP, describe_step
 from bot.features.plans.drafts.writers.crew_budgets import CostBooked
 from bot.log.history import HistoryReader
-from bot.orchestrator.why.cause_history import CauseEvent, did_decision_take_effect, read_cause_events
+from bot.orchestrator.why.cause_history import CauseEvent, did_decision_take_effect, read_cause_events, search_decisions
 from bot.orchestrator.why.history_tracer import HistoryTracer, TracedHistory
 from bot.orchestrator.why.log_describer import LogDescriber
 from bot.record import codec
 from bot.record.action import ActionId, Aspect, RefreshItemAspect, make_action_id
 from bot.record.draft import ModelUsage
-from bot.record.entry import Entry
+from bot.record.entry import CommittedEntry, Entry
 from bot.record.log_text import format_provenance, format_timestamp
 from bot.record.payload import Decided, Done
 
-_RELEVANT_ENTRY_KINDS = frozenset((codec.get_kind_name(Decided), codec.get_kind_name(Done)))
+_DECIDED_KIND = codec.get_kind_name(Decided)
+_DONE_KIND = codec.get_kind_name(Done)
 
 
 class DraftEvent(Record):
@@ -48,9 +49,10 @@ def list_draft_events(draft: DraftId, history: HistoryReader) -> tuple[DraftEven
 
     The result is empty for an unknown draft.
     """
-    events = [
-        event for event in _read_draft_events(history) if event.draft == draft or _requests_update_of(event, draft)
-    ]
+    facts = (fact for decided in search_decisions(draft, history) for fact in decided.facts)
+    item = next((fact.item for fact in facts if isinstance(fact, DraftAsked) and fact.draft == draft), None)
+    item_events = list_item_draft_events(item, history) if item else ()
+    events = [event for event in item_events if event.draft == draft or _requests_update_of(event, draft)]
     return tuple(
         event for event, next_event in zip_longest(events, events[1:]) if not _is_superseded_booking(event, next_event)
     )
@@ -69,7 +71,7 @@ def _is_superseded_booking(event: DraftEvent, next_event: DraftEvent | None) -> 
 
 def list_item_draft_events(item: IssueId, history: HistoryReader) -> tuple[DraftEvent, ...]:
     """List everything that happened to the drafts of ``item`` and to its section, in log order."""
-    return tuple(event for event in _read_draft_events(history) if event.item == item)
+    return tuple(_read_draft_events(item, history))
 
 
 def _requests_update_of(event: DraftEvent, draft: DraftId) -> bool:
@@ -82,23 +84,28 @@ def _requests_update_of(event: DraftEvent, draft: DraftId) -> bool:
     )
 
 
-def _read_draft_events(history: HistoryReader) -> Iterator[DraftEvent]:
-    """Read the whole log, and yield each fact about a draft and each receipt for a write of a section."""
+def _read_draft_events(item: IssueId, history: HistoryReader) -> Iterator[DraftEvent]:
+    """Yield each fact about a draft of ``item``, and each receipt for a write of one of its sections."""
+    stored_names = [codec.encode_document(item)]
     sections: dict[DraftId, RefreshItemAspect] = {}
     approvals: list[tuple[Index, RefreshItemAspect, DraftId]] = []
     refreshes: dict[ActionId, RefreshItemAspect] = {}
-    for committed in history.read():
-        entry = committed.entry
-        payload = codec.decode(entry) if committed.first and entry.kind in _RELEVANT_ENTRY_KINDS else None
-        match payload:
+    for row in history.read_rows():
+        _, _, kind, _, data, _, is_first = row
+        is_named = kind == _DECIDED_KIND and any(map(data.__contains__, stored_names))
+        if not is_first or not (is_named or (kind == _DONE_KIND and refreshes)):
+            continue
+        entry = CommittedEntry.from_row(row).entry
+        match payload := codec.decode(entry):
             case Decided():
-                for event in _list_decision_events(CauseEvent(entry, payload), payload, sections, history):
+                for event in _list_decision_events(item, CauseEvent(entry, payload), payload, sections, history):
                     if isinstance(event.what, DraftAsked):
+                        stored_names.append(codec.encode_document(event.what.draft))
                         sections[event.what.draft] = RefreshItemAspect(event.item, Aspect(event.what.purpose))
                     if isinstance(event.what, DraftApproved):
                         approvals.append((entry.index, sections[event.what.draft], event.what.draft))
                     yield event
-                refreshes |= dict(_list_section_refreshes(payload))
+                refreshes |= dict(_list_section_refreshes(item, payload))
             case Done() if payload.action in refreshes:
                 write = refreshes[payload.action]
                 as_of = payload.as_of or entry.index
@@ -111,31 +118,26 @@ def _read_draft_events(history: HistoryReader) -> Iterator[DraftEvent]:
 
 
 def _list_decision_events(
-    event: CauseEvent, decided: Decided, sections: Mapping[DraftId, RefreshItemAspect], history: HistoryReader
+    item: IssueId, event: CauseEvent, decided: Decided, drafts: Container[DraftId], history: HistoryReader
 ) -> Iterator[DraftEvent]:
-    """Yield a ``DraftEvent`` for each fact about drafts in ``decided``, if that decision took effect."""
-    # The judging of suggestions books its costs too, but has no draft.
-    facts = [
-        fact
-        for fact in decided.facts
-        if isinstance(fact, DraftFact) or (isinstance(fact, CostBooked) and fact.draft in sections)
-    ]
+    """Yield a ``DraftEvent`` for each fact about the drafts of ``item`` in ``decided``, if that took effect.
+
+    ``drafts`` grows while this iterates, since a decision may both ask for a draft and end it.
+    """
+    facts = [fact for fact in decided.facts if isinstance(fact, DraftFact | CostBooked)]
     if not facts or not did_decision_take_effect(event, read_cause_events(decided.cause, history), history):
         return
     entry = event.entry
     cause = decided.cause
     for fact in facts:
-        if isinstance(fact, SectionFact):
-            yield DraftEvent(entry, cause, fact.item, None, fact)
-        else:
-            item = fact.item if isinstance(fact, DraftAsked) else sections[fact.draft].item
-            yield DraftEvent(entry, cause, item, fact.draft, fact)
+        if fact.item == item if isinstance(fact, SectionFact | DraftAsked) else fact.draft in drafts:
+            yield DraftEvent(entry, cause, item, None if isinstance(fact, SectionFact) else fact.draft, fact)
 
 
-def _list_section_refreshes(decided: Decided) -> Iterator[tuple[ActionId, RefreshItemAspect]]:
-    """Yield each action of ``decided`` that refreshes a section, with the action's id."""
+def _list_section_refreshes(item: IssueId, decided: Decided) -> Iterator[tuple[ActionId, RefreshItemAspect]]:
+    """Yield each action of ``decided`` that refreshes a section of ``item``, with the action's id."""
     for position, action in enumerate(decided.actions):
-        if isinstance(action, RefreshItemAspect) and action.aspect in SECTION_ASPECTS.values():
+        if isinstance(action, RefreshItemAspect) and action.item == item and action.aspect in SECTION_ASPECTS.values():
             yield make_action_id(decided.cause, position), action
 
 
