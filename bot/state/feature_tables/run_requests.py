@@ -4,6 +4,8 @@
 ``features/agents/split`` for a script.
 """
 
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
 from functools import lru_cache
 
 from bot.basics.record import Record
@@ -12,9 +14,10 @@ from bot.record.previews import CopyTask
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import has_label
 from bot.state.feature_tables.attempts import are_in_one_chain
-from bot.state.feature_tables.claims import find_closing_pull
+from bot.state.feature_tables.claims import MARKS, StoredMarks, find_closing_pull
 from bot.state.feature_tables.repairs import is_push_allowed
 from bot.state.model import State
+from bot.state.table_index import derive_once
 from bot.state.tables import FeatureTable
 from bot.text.skills import hash_label_as_skill
 
@@ -48,6 +51,23 @@ def lacks_required_label(item: IssueId, state: State) -> bool:
     """Return whether ``item`` lacks the label that a runner needs to work on it."""
     label = state.policy.agent_rules.runner_label
     return bool(label and not has_label(item, _get_cached_label_digest(label), state))
+
+
+def list_items_with_required_label(state: State) -> Sequence[IssueId]:
+    """List the items, open or not, that have the label which a runner needs. If it needs none, there are none."""
+    label = state.policy.agent_rules.runner_label
+    return _get_items_by_label(state).get(_get_cached_label_digest(label), ()) if label else ()
+
+
+def _group_items_by_label(rows: Mapping[IssueId, StoredMarks]) -> Mapping[str, Sequence[IssueId]]:
+    items_by_label = defaultdict[str, list[IssueId]](list)
+    for item, stored in rows.items():
+        for digest in (*stored.marks.labels, *stored.marks.skills):
+            items_by_label[digest].append(item)
+    return items_by_label
+
+
+_get_items_by_label = derive_once(MARKS, _group_items_by_label)
 
 
 def find_script(item: IssueId, state: State) -> str:

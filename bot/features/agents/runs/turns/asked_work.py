@@ -7,10 +7,9 @@ from bot.features.agents.runs.turns.live_facts import Runner
 from bot.features.agents.split_drafts.facts import SPLITS
 from bot.features.pulls.merging.observed.dropped_work import list_pulls_with_dropped_work
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.claims import MARKS
 from bot.state.feature_tables.repair_causes import find_issue_for_repair, list_repair_causes
 from bot.state.feature_tables.repairs import REPAIRS, is_push_allowed
-from bot.state.feature_tables.run_requests import RUN_REQUESTS, lacks_required_label
+from bot.state.feature_tables.run_requests import RUN_REQUESTS, list_items_with_required_label
 from bot.state.feature_tables.shared_runs import SHARED_RUNS
 from bot.state.imports import is_filled_by_scan
 from bot.state.model import State
@@ -59,8 +58,7 @@ def _list_given_issues(work: WorkModel) -> Iterator[IssueId]:
     state = work.state
     yield from RUN_REQUESTS.of(state)
     yield from (issue for issue, run in AGENT_RUNS.of(state).items() if run.attempts)
-    if state.policy.agent_rules.runner_label:
-        yield from (issue for issue in MARKS.of(state) if not lacks_required_label(issue, state))
+    yield from list_items_with_required_label(state)
 
 
 def _list_given_plans(given_issues: set[IssueId], work: WorkModel, runners: Sequence[Runner]) -> Iterator[IssueId]:

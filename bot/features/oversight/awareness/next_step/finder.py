@@ -48,9 +48,17 @@ class StepFinder:
     def __init__(self, audience: Audience, live: LiveFacts) -> None:
         self.audience = audience
         self.stages = StageFinder(audience, live)
+        self._steps: dict[IssueId, NextStep] = {}
 
     def find_step(self, item: IssueId, prediction: MergePrediction | None = None) -> NextStep:
         """Return the next step of ``item``. Without a ``prediction`` from GitHub, the judge gets what ecos has read."""
+        if prediction is not None:
+            return self._compute_step(item, prediction)
+        if item not in self._steps:
+            self._steps[item] = self._compute_step(item, None)
+        return self._steps[item]
+
+    def _compute_step(self, item: IssueId, prediction: MergePrediction | None) -> NextStep:
         position = None if is_pull(item, self.audience) else self.stages.find_position(item)
         return _find_step(item, position, self.list_turns, self.audience, prediction=prediction, visited={item})
 
