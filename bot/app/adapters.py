@@ -1,11 +1,12 @@
 """Defines what the demo and the tests can replace in a replica: its time limits, clock, ledger and GitHub."""
 
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from pathlib import Path
 from socket import socket
 
 from msgspec import field
 
+from bot.api.operator import OperatorPayload
 from bot.basics.record import Record
 from bot.basics.vocabulary import Instant
 from bot.cluster.untrusted.timeouts import PbftTimeouts
@@ -18,6 +19,7 @@ from bot.orchestrator.runtime.limits import SLOW_POLLING, PollingSettings
 from bot.orchestrator.runtime.limits import ReplicaLimits as LoopLimits
 from bot.record import codec
 from bot.replica.assembly import DEDUPLICATED_KINDS
+from bot.state.model import State
 from bot.system.checked_clock import CheckedClock
 from bot.system.clock import monotonic_clock_ms, wall_clock
 from bot.webhooks.endpoint import WebhookSettings
@@ -66,6 +68,8 @@ class ReplicaAdapters(Record):
 
     It is None if GitHub runs on ``now`` too, as in the demo. That clock jumps on purpose, and is not checked.
     """
+    answer_command: Callable[[Callable[[], State], OperatorPayload], Awaitable[OperatorPayload]] | None = None
+    """Runs a read-only command for the terminal, given a function that returns the replica's state."""
 
     def build_checked_clock(self, ledger: Ledger) -> CheckedClock | None:
         """Return a clock that checks ``now`` against the monotonic clock and the ledger, or None if it is not

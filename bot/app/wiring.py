@@ -175,6 +175,7 @@ class Bot:
         self.dashboard_sign_in_url = ""
         """The dashboard's address with the operator's key, once a dashboard has started."""
         self._build_webhook_settings = timeouts.hook
+        self._answer_command = adapters.answer_command
         self.supervisor = TaskSupervisor()
         trusted_group, pbft, self.agreement = _build_agreement(settings, ledger, timeouts, adapters)
         self.group = trusted_group or pbft
@@ -411,6 +412,9 @@ class Bot:
         extra_routes, close_messaging = build_messaging_routes(
             self.messaging, operator, operations, self.operations.run, self._versions
         )
+        if self._answer_command is not None:
+            terminal = OperatorEndpoint(token, partial(self._answer_command, lambda: self.state))
+            extra_routes.append(Route("/terminal", terminal.handle_request, methods=["POST"]))
         if is_executor:
             mcp = McpEndpoint(TOOLS, self.operations.run, self.messaging.tokens, operator, self.settings.mcp)
             session_route = WebSocketRoute("/sessions/{session}", self._session_endpoint.handle_connection)

@@ -18,6 +18,7 @@ from click.shell_completion import CompletionItem
 from bot import __version__
 from bot.basics.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
 from bot.cli.agents.work import build_tool_command
+from bot.cli.client.forwarding import forward_command, is_forwardable
 from bot.cli.index import (
     ABOUT_MODULE,
     AGENT_TOOLS_MODULE,
@@ -250,6 +251,11 @@ def _run_command(arguments: list[str], get_terminal: Callable[[], Terminal]) -> 
     # A shell that asks for completions passes no arguments.
     completion_variable = "" if arguments else COMPLETION_VARIABLE
     words = [*map(unquote_item, arguments)]
+    if is_forwardable(words):
+        terminal = get_terminal()
+        terminal.choose_data_folder(words[0])
+        if (exit_code := forward_command(words, terminal.environment)) is not None:
+            return exit_code
     code = ecos.main(words, get_program_name(), completion_variable, standalone_mode=False, obj=get_terminal)
     return code if isinstance(code, int) else EXIT_OK
 

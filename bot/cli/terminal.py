@@ -30,10 +30,12 @@ _BOT_IDENTITY_VARIABLES = ("ECOS_APP_ID", "ECOS_ECOSYSTEM", "ECOS_GITHUB_API_URL
 class Terminal:
     """Holds the environment and the settings of one command, and hides their secrets in errors and logs."""
 
-    def __init__(self, environment: Mapping[str, str]) -> None:
+    def __init__(self, environment: Mapping[str, str], *, has_data_folder: bool = False) -> None:
         self.environment: Mapping[str, str] = normalize_environment(environment)
         """The environment variables, without those of the settings file."""
         self.reported_causes = ReportedCauses()
+        self._has_data_folder = has_data_folder
+        self._demo_variables: Mapping[str, str] = {}
         self._settings = self.environment
         self._redaction: SecretRedactor | None = None
 
@@ -48,8 +50,14 @@ class Terminal:
         """Have ``command`` use the user's remembered installation, unless something else takes precedence.
 
         A running demo takes precedence. This then returns the variables for using the demo's folder, whose
-        settings are not read. Otherwise it returns an empty mapping.
+        settings are not read. Otherwise it returns an empty mapping. Only the first call chooses.
         """
+        if not self._has_data_folder:
+            self._demo_variables = self._use_demo_or_installation(command)
+            self._has_data_folder = True
+        return self._demo_variables
+
+    def _use_demo_or_installation(self, command: str) -> Mapping[str, str]:
         with_demo = redirect_to_demo(self.environment, command)
         if with_demo is not self.environment:
             self.environment = {**with_demo, KEEP_AWAKE_VARIABLE: "no"}

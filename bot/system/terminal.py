@@ -9,6 +9,7 @@ import sys
 from collections.abc import Iterable, Mapping
 from io import TextIOWrapper
 from pathlib import Path
+from typing import TextIO
 
 if sys.platform == "win32":
     import ctypes
@@ -20,6 +21,7 @@ ALTERNATIVE_PROGRAM_NAME = "ecos-bot"
 """The second name of this program, for users who have another program called ``ecos``."""
 _UNQUOTED_WORD_PATTERN = re.compile(r"[\w:./\\-]+", re.ASCII)
 _PROGRAM_NAME_IN_HINT_PATTERN = re.compile(r"(?<=`)ecos(?= [a-z-])")
+_ENABLE_VIRTUAL_TERMINAL_PROCESSING = 4
 _POWERSHELL_QUOTED = "'(?:[^']|'')*'|\"[^\"]*\""
 
 
@@ -48,13 +50,26 @@ def has_terminal() -> bool:
     """Return whether a person can type into standard input."""
     if sys.stdin is None or not sys.stdin.isatty():
         return False
-    is_console = True
+    # On Windows, NUL also counts as a terminal. Only a console has a mode.
+    return not WINDOWS or _read_console_mode(sys.stdin) is not None
+
+
+def understands_escape_codes(terminal: TextIO) -> bool:
+    """Return whether ``terminal`` takes ANSI's codes for colours. Windows's older console does not."""
+    if WINDOWS:
+        return bool((_read_console_mode(terminal) or 0) & _ENABLE_VIRTUAL_TERMINAL_PROCESSING)
+    return os.environ.get("TERM", "").lower() not in ("dumb", "unknown")
+
+
+def _read_console_mode(stream: TextIO) -> int | None:
+    """Return the mode of the Windows console behind ``stream``, or None if it is no such console."""
+    console_mode = None
     if sys.platform == "win32":
-        # There, NUL also counts as a terminal. Only a console has a mode.
-        handle = ctypes.c_void_p(msvcrt.get_osfhandle(sys.stdin.fileno()))
+        handle = ctypes.c_void_p(msvcrt.get_osfhandle(stream.fileno()))
         mode = ctypes.c_ulong()
-        is_console = bool(ctypes.windll.kernel32.GetConsoleMode(handle, ctypes.byref(mode)))
-    return is_console
+        if ctypes.windll.kernel32.GetConsoleMode(handle, ctypes.byref(mode)):
+            console_mode = mode.value
+    return console_mode
 
 
 def shell_quote(word: str) -> str:

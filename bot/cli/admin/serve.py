@@ -14,6 +14,7 @@ from bot.app.adapters import ReplicaAdapters
 from bot.app.lifecycle import Running, run_replica
 from bot.app.wiring import Bot
 from bot.basics.errors import BrokenInvariant, Misconfigured, Outage
+from bot.cli.admin.forwarded import ForwardedCommands
 from bot.cli.client.service import describe_writer
 from bot.cli.client.supervised import attach_to_supervisor, end_with_parent
 from bot.cli.output.dashboard import describe_dashboard_address
@@ -111,7 +112,8 @@ async def start_bot(settings: Settings, shared: SharedSocket | None = None) -> A
     it.
     """
     started = False
-    adapters = ReplicaAdapters(dashboard=shared.dashboard if shared else None)
+    commands = ForwardedCommands(click.get_current_context().find_root(), settings.data_dir)
+    adapters = ReplicaAdapters(dashboard=shared.dashboard if shared else None, answer_command=commands.answer)
     try:
         async with run_replica(settings, adapters=adapters, shared=shared) as replica:
             started = True

@@ -4,6 +4,7 @@ import re
 from collections.abc import Mapping
 
 from bot.basics.errors import Misconfigured
+from bot.cli.caller import CALLER
 from bot.cli.client.targets import find_checkout_repository
 from bot.config.settings import read_settings
 from bot.config.settings_file import merge_settings_file
@@ -22,13 +23,20 @@ def complete_item(reference: str, environment: Mapping[str, str]) -> str:
     Any other text is returned unchanged, and so is every text outside a checkout.
     """
     number = BARE_NUMBER_PATTERN.fullmatch(reference.strip())
-    if number is None:
-        return reference
+    if number and (repository := find_checkout_name(environment)):
+        return f"{repository}#{number[1]}"
+    return reference
+
+
+def find_checkout_name(environment: Mapping[str, str]) -> str:
+    """Return ``owner/repo`` for the checkout in which the command was typed, or an empty text outside one."""
+    if caller := CALLER.get():
+        return caller.checkout
     try:
         checkout = find_checkout_repository(find_github_host(environment))
     except Misconfigured:
-        return reference
-    return f"{checkout.name}#{number[1]}" if checkout.repo else reference
+        return ""
+    return str(checkout.name) if checkout.repo else ""
 
 
 def find_github_host(environment: Mapping[str, str]) -> str:

@@ -9,6 +9,7 @@ import apsw
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.basics.vocabulary import DraftId, Index, Instant, IssueId, UserId
+from bot.cli.caller import CALLER, require_own_process
 from bot.cli.client.running_demo import is_demo
 from bot.cli.index import FIRST_STEPS_HINT
 from bot.cli.output.formatting import print_safe_text, strip_punctuation
@@ -25,7 +26,7 @@ from bot.log.memory import MemoryHistory
 from bot.log.reader import LedgerReader
 from bot.log.schema import describe_read_error
 from bot.orchestrator.inputs import name_lookup
-from bot.orchestrator.runtime.recovery import recover_state, refuse_newer_ledger
+from bot.orchestrator.runtime.recovery import catch_up_state, recover_state, refuse_newer_ledger
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.scan_view import build_scan_view
 from bot.orchestrator.sync.log_upgrade import add_missing_plan_entries
@@ -143,11 +144,7 @@ def open_ledger_view(
     has read only a part of a repository.
     """
     with open_ledger_reader(environment) as history:
-        index = None if at is None else history.find_index_at_time(at)
-        if index == 0:
-            raise UserMistake(f"ecos had no data at that time: {_describe_log_start(history)}. Give a later time")
-        with pause_garbage_collector():
-            state = recover_state(history, index)
+        state = _load_state(history, at)
         is_only_scan = is_filled_by_scan(state) and not (
             is_folder_of_server(get_data_dir(environment)) or is_demo(environment)
         )
@@ -160,6 +157,18 @@ def open_ledger_view(
         api_url = environment.get("ECOS_GITHUB_API_URL", "").strip()
         state = add_filed_issues(add_missing_plan_entries(state, history), history.get_text)
         yield LedgerView(history, build_scan_view(state), api_url, is_only_scan)
+
+
+def _load_state(history: HistoryReader, at: Instant | None) -> State:
+    """Return the state of now or of the time ``at``. A forwarded command begins with the bot's state."""
+    if at is None and (caller := CALLER.get()):
+        return catch_up_state(caller.get_state(), history)
+    require_own_process()
+    index = None if at is None else history.find_index_at_time(at)
+    if index == 0:
+        raise UserMistake(f"ecos had no data at that time: {_describe_log_start(history)}. Give a later time")
+    with pause_garbage_collector():
+        return recover_state(history, index)
 
 
 def _describe_log_start(history: HistoryReader) -> str:

@@ -8,18 +8,17 @@ import json
 from collections.abc import Mapping
 from contextlib import closing, suppress
 from http.client import HTTPConnection, HTTPException
-from typing import Any
+from typing import Any, NamedTuple
 from urllib.parse import urlsplit
 
 from bot.basics.errors import START_ADVICE, Outage, UserMistake
-from bot.basics.record import Record
 from bot.cli.client.local_bot import read_bot_address, read_terminal_token
 
 REQUEST_TIMEOUT_SECONDS = 40.0
 """The time to wait for the bot's answer. It is longer than the bot itself waits for a decision."""
 
 
-class BotResponse(Record):
+class BotResponse(NamedTuple):
     status_code: int
     text: str
 
@@ -42,13 +41,16 @@ def fetch_readiness_checks(environment: Mapping[str, str]) -> Mapping[str, Mappi
 
 
 def send_operator_request(
-    environment: Mapping[str, str], request: Mapping[str, Any], timeout: float = REQUEST_TIMEOUT_SECONDS
+    environment: Mapping[str, str],
+    request: Mapping[str, Any],
+    timeout: float = REQUEST_TIMEOUT_SECONDS,
+    path: str = "/operator",
 ) -> Mapping[str, Any]:
     """Have the local bot carry out ``request`` in this user's name, and return its JSON answer.
 
     Raises UserMistake if the bot refuses, and Outage if it fails or does not answer.
     """
-    url = f"{read_bot_address(environment)}/operator"
+    url = f"{read_bot_address(environment)}{path}"
     headers = {"authorization": f"Bearer {read_terminal_token(environment)}", "content-type": "application/json"}
     body = json.dumps({**request, "operator": _get_operator_name()}, ensure_ascii=False).encode()
     response = post_to_bot(url, body, headers, timeout)

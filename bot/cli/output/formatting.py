@@ -2,7 +2,6 @@
 
 import json
 import re
-import sys
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import UTC, datetime
 from enum import Enum
@@ -14,6 +13,7 @@ import click
 from bot.basics.persistent_map import Map
 from bot.basics.record import get_field_values, has_fields
 from bot.basics.vocabulary import DAY, HOUR, Instant, IssueRef, Permission, RepoName
+from bot.cli.caller import get_output_stream
 from bot.cli.output.times import localize_times
 from bot.config.plain_text import strip_quotes
 from bot.system.clock import wall_clock
@@ -69,11 +69,8 @@ def print_safe_text(text: str, *, err: bool = False) -> None:
 
     With ``--json``, the text goes to standard error.
     """
-    err = err or wants_json()
-    stream = sys.stderr if err else sys.stdout
-    # A live display replaces the stream, to keep new lines above itself. Click would write past that.
-    is_replaced = hasattr(stream, "rich_proxied_file")
-    click.echo(replace_hidden_characters(text), file=stream if is_replaced else None, err=err)
+    # A live display replaces the stream too, to keep new lines above itself. By itself, click would write past that.
+    click.echo(replace_hidden_characters(text), file=get_output_stream(err=err or wants_json()))
 
 
 def wants_json() -> bool:
@@ -162,7 +159,7 @@ def requote_code_spans(text: str) -> str:
 
 def show_json(value: Any) -> None:
     """Print ``value`` as one JSON document, in which times are milliseconds since 1970."""
-    click.echo(json.dumps(to_json_value(value), indent=2))
+    click.echo(json.dumps(to_json_value(value), indent=2), file=get_output_stream())
 
 
 def to_json_value(value: Any) -> Any:

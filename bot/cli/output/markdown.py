@@ -1,14 +1,14 @@
 """Shows Markdown and tables: with rich on a terminal, and as plain lines in a pipe, where rich is not imported."""
 
-import sys
 from collections.abc import Iterable, Sequence
 
+from bot.cli.caller import get_output_stream
 from bot.cli.output.formatting import align_columns, print_safe_text, requote_code_spans
 from bot.cli.output.styled import print_markdown, print_table
 
 
 def is_stdout_terminal() -> bool:
-    return sys.stdout.isatty()
+    return get_output_stream().isatty()
 
 
 def show_markdown(text: str) -> None:

@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Sequence
+from functools import partial
 
 from rich.console import Console
 from rich.markdown import Markdown
@@ -9,6 +10,7 @@ from rich.table import Table
 from rich.text import Text
 from rich.theme import Theme
 
+from bot.cli.caller import CALLER, get_output_stream
 from bot.cli.output.formatting import collapse_whitespace, replace_hidden_characters, requote_code_spans
 from bot.system.terminal import get_program_name, shell_join
 from bot.text.folds import join_folded_rows
@@ -44,7 +46,20 @@ _COMMAND_HINT = re.compile(r"(?:(?<=Undo: )|(?=`/ecos drafts`))`/ecos ([^`]*)`")
 
 
 def create_console(*, err: bool = False) -> Console:
-    return Console(stderr=err, theme=_THEME, highlight=False, markup=False, emoji=False)
+    create = partial(Console, theme=_THEME, highlight=False, markup=False, emoji=False)
+    caller = CALLER.get()
+    if caller is None:
+        return create(stderr=err)
+    stream = get_output_stream(err=err)
+    return create(
+        file=stream,
+        force_terminal=stream.isatty(),
+        color_system="standard" if stream.isatty() else None,
+        no_color=caller.no_color,
+        width=caller.size.columns,
+        height=caller.size.lines,
+        legacy_windows=False,
+    )
 
 
 def print_markdown(text: str) -> None:

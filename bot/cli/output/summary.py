@@ -1,11 +1,11 @@
 """Decides whether a command prints a summary or all that it has, and fits a summary's lines to the terminal."""
 
 import re
-import shutil
 from collections.abc import Iterable, Iterator
 
 import click
 
+from bot.cli.caller import get_screen_size
 from bot.cli.output.formatting import replace_hidden_characters, requote_code_spans, wants_json
 from bot.cli.output.markdown import is_stdout_terminal
 from bot.cli.output.styled import print_highlighted
@@ -45,7 +45,7 @@ def quote_command(*words: str) -> str:
 
 def print_wrapped(texts: Iterable[str], *, bold: bool = False) -> None:
     """Print ``texts`` without hidden characters, wrapped between words, and with their code in colour."""
-    width = min(shutil.get_terminal_size().columns, MAX_LINE_CHARS)
+    width = min(get_screen_size().columns, MAX_LINE_CHARS)
     for text in texts:
         for line in replace_hidden_characters(requote_code_spans(text)).split("\n"):
             print_highlighted("\n".join(wrap_line(line, width)), _CODE_SPAN, bold=bold)

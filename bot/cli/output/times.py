@@ -1,10 +1,10 @@
 """Shows times on a terminal in the zone of this machine. Pipes, JSON, the log and texts on GitHub keep UTC."""
 
 import re
-import sys
 from datetime import UTC, datetime
 
 from bot.basics.vocabulary import Instant
+from bot.cli.caller import get_output_stream
 from bot.system.local_time import to_local_time
 
 _QUOTE_OR_UTC_TIME = re.compile(
@@ -52,4 +52,5 @@ def format_duration(seconds: int) -> str:
 
 def _is_output_a_terminal() -> bool:
     # While it shows a live table, Rich replaces the stream with one that never says so.
-    return getattr(sys.stdout, "rich_proxied_file", sys.stdout).isatty()
+    stream = get_output_stream()
+    return getattr(stream, "rich_proxied_file", stream).isatty()

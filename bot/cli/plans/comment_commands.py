@@ -124,7 +124,7 @@ def _build_from_spec(spec: CommandSpec[Any]) -> click.Command:
             reply["message"] = _list_drafts_to_choose(environment, line) or reply["message"]
         code = show_and_get_exit_code(reply, partial(_show_answer, environment))
         if code and has_items and not any("#" in word or "/" in word for word in words):
-            click.echo(UNQUOTED_ITEM_HINT, err=True)
+            print_safe_text(UNQUOTED_ITEM_HINT, err=True)
         return code
 
     command = _FreeFormCommand(

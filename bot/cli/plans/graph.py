@@ -7,6 +7,7 @@ import click
 
 from bot.basics.errors import Misconfigured, UserMistake
 from bot.basics.vocabulary import IssueId
+from bot.cli.caller import require_own_process
 from bot.cli.client.ledger import LedgerView
 from bot.cli.client.new_items import open_ledger_view_for
 from bot.cli.output.formatting import parse_time_option, show_result
@@ -48,6 +49,8 @@ def graph_command(environment: Mapping[str, str], item: str | None, at: str | No
 
     Without ITEM, it lists which repository uses which, and the pins that are behind.
     """
+    if out is not None:
+        require_own_process()
     with open_ledger_view_for(environment, item, parse_time_option(at) if at else None) as ledger:
         if item is None:
             _show_uses(ledger.state, out)

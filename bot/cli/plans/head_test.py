@@ -6,6 +6,7 @@ from contextlib import suppress
 
 from bot.basics.errors import Misconfigured, Outage, UserMistake
 from bot.basics.vocabulary import IssueId
+from bot.cli.caller import require_own_process
 from bot.cli.client.ledger import open_ledger_view_or_empty
 from bot.cli.client.remote import call_as_operator
 from bot.cli.output.formatting import print_safe_text
@@ -33,6 +34,7 @@ def ask_for_test(item: IssueId, state: State, environment: Mapping[str, str]) ->
     except Outage, Misconfigured, UserMistake:
         return False  # The verdict says what to do. The bot may be stopped.
     if is_due and is_read_by_person():
+        require_own_process()
         print_safe_text(f"A runner tests {name}. Press Ctrl-C to see its review without that.", err=True)
         with suppress(KeyboardInterrupt):
             _wait_for_result(item, environment)

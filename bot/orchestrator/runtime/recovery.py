@@ -4,6 +4,7 @@ A snapshot only saves time. If it does not load as the state that it names, it i
 folded.
 """
 
+from functools import reduce
 from hashlib import sha256
 
 from bot.basics.errors import BrokenInvariant, NewerLedger
@@ -44,7 +45,14 @@ def recover_state(history: HistoryReader, upto: Index | None = None) -> State:
     """Return the state at the end of ``history``, or at the entry ``upto``."""
     end = history.get_head().index if upto is None else upto
     start = load_latest_snapshot(history, end) or State()
+    if start.applied_index == end:
+        return start  # Folding would copy each table twice.
     return evolve.fold_entries_up_to(history.read_rows(start.applied_index), end, start)
+
+
+def catch_up_state(state: State, history: HistoryReader) -> State:
+    """Return the state at the end of ``history``, from a ``state`` that is at most a few entries behind it."""
+    return reduce(evolve.fold_entry, history.read(state.applied_index), state)
 
 
 def load_latest_snapshot(history: HistoryReader, end: Index) -> State | None:
