@@ -161,17 +161,7 @@ class TakeJob(Struct, frozen=True):
     wait: float
 
 
-class Signed(Struct, frozen=True, kw_only=True):
-    """The base class for arguments that carry the login of the operator who sent them.
-
-    No cryptographic signature is involved.
-    """
-
-    operator: str = ""
-    """The operator's login on the bot's machine, for the log."""
-
-
-class CommandLine(Signed, frozen=True):
+class CommandLine(Struct, frozen=True):
     """A command as it could be written in a comment, without the leading ``/ecos``."""
 
     words: tuple[str, ...]
@@ -188,12 +178,12 @@ class AwaitItem(Struct, frozen=True):
     repository_id: int
 
 
-class UnparkArguments(Signed, frozen=True):
+class UnparkArguments(Struct, frozen=True):
     unpark: str
     verdict: Literal["retry", "drop"]
 
 
-class EraseTexts(Signed, frozen=True):
+class EraseTexts(Struct, frozen=True):
     erase: tuple[str, ...]
     why: str
 

@@ -10,7 +10,7 @@ from bot.api.arguments import ActResult, JobId, JsonObject, NameArguments, Token
 from bot.api.caller import Caller
 from bot.basics.errors import BrokenInvariant, Outage, UserMistake
 from bot.basics.record import Record
-from bot.basics.vocabulary import InstallationId, IssueId, RepoId, TextId
+from bot.basics.vocabulary import OPERATOR_LOGIN, InstallationId, IssueId, RepoId, TextId
 from bot.github.registration import fetch_raw_answer, is_allowed_path
 from bot.messaging.bus.queue import JobRow
 from bot.messaging.bus.sqlite import SqliteBus
@@ -163,7 +163,7 @@ class OperatorHandlers(Record):
         """Write a command from the terminal into the log, wait for the decision, and return the reply."""
         cause = f"terminal:{uuid.uuid4()}"
         answer = asyncio.create_task(self.replica.shell.wait_for_answer(cause))
-        proposal = codec.encode_as_proposal(Received(TerminalCommandSubmitted(line.operator, line.words)), cause)
+        proposal = codec.encode_as_proposal(Received(TerminalCommandSubmitted(OPERATOR_LOGIN, line.words)), cause)
         try:
             await self.ports.log.append([proposal])
             messages = await wait_for(answer, ANSWER_TIMEOUT_SECONDS)
@@ -215,12 +215,12 @@ class OperatorHandlers(Record):
         waiting = self.replica.state.waiting_causes.get(params.unpark)
         if waiting is None or waiting.parked is None:
             raise UserMistake(f"{cause} is not parked; `ecos parked` lists those that are")
-        unparked = Unparked(cause, UnparkChoice(params.verdict), params.operator)
+        unparked = Unparked(cause, UnparkChoice(params.verdict), OPERATOR_LOGIN)
         await self.ports.log.append([codec.encode_as_proposal(unparked, cause)])
         return {"text": f"{cause}: {params.verdict}", "done": True}
 
     async def erase_texts(self, _: Caller, params: types.EraseTexts) -> ActResult:
-        erased = TextsErased(tuple(map(TextId, params.erase)), f"{params.operator}: {params.why}")
+        erased = TextsErased(tuple(map(TextId, params.erase)), f"{OPERATOR_LOGIN}: {params.why}")
         await self.ports.log.append([codec.encode_as_proposal(erased, f"terminal:{uuid.uuid4()}")])
         return {"done": True}
 

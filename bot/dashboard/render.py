@@ -12,7 +12,7 @@ from typing import Any
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from starlette.responses import HTMLResponse, Response
 
-from bot.basics.vocabulary import Language
+from bot.basics.vocabulary import OPERATOR_LOGIN, Language
 from bot.dashboard.code_spans import render_code_spans
 from bot.dashboard.hidden_characters import reveal_hidden_characters
 from bot.dashboard.page import NotFound, Page, PageData
@@ -114,6 +114,7 @@ def get_template_environment(language: Language) -> Environment:
     environment.globals.update(locate_places=locate_places, map_finding_anchors=map_finding_anchors)
     environment.globals.update(split_long_text=split_long_text)
     environment.globals.update(drop_quoted_reason=drop_quoted_reason, BOX_PREFIX=BOX_PREFIX)
+    environment.tests["operator"] = lambda login: login == OPERATOR_LOGIN
     environment.filters["fact"] = get_fact
     environment.tests["note"] = is_note
     environment.globals.update(count_filled_cells=count_filled_cells)

@@ -266,6 +266,7 @@ class TerminalCommandSubmitted(Record):
     """The event that a command was typed on the terminal of ecos's machine. Whoever has access to it has all rights."""
 
     operator: str
+    """Unused. Earlier releases stored the name of the machine's account, which is no login on GitHub."""
     words: tuple[str, ...]
 
 

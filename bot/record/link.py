@@ -2,6 +2,8 @@
 
 from enum import StrEnum
 
+from msgspec.structs import force_setattr
+
 from bot.basics.record import Record
 from bot.basics.vocabulary import OPERATOR, OPERATOR_LOGIN, CommentId, IssueId, Permission, Relation, UserId
 from bot.record.text import Span
@@ -76,10 +78,10 @@ class Provenance(Record):
     """The account's name at that time, for people to read. Nothing is ever looked up by it."""
     right: Permission
 
-    @property
-    def public_login(self) -> str:
-        """The name to show. On the terminal, ``login`` is an account of the machine, which others must not see."""
-        return OPERATOR_LOGIN if self.by == OPERATOR and self.right is Permission.ADMIN else self.login
+    def __post_init__(self) -> None:
+        # Earlier releases stored the name of the machine's account, which a stranger may have on GitHub.
+        if self.by == OPERATOR and self.right is Permission.ADMIN:
+            force_setattr(self, "login", OPERATOR_LOGIN)
 
 
 class InferredLinkClue(StrEnum):

@@ -3,7 +3,7 @@
 from datetime import UTC, datetime
 from typing import Protocol
 
-from bot.basics.vocabulary import OPERATOR, OPERATOR_LOGIN, Instant, IssueId, Permission, RepoId, TextId
+from bot.basics.vocabulary import OPERATOR, Instant, IssueId, Permission, RepoId, TextId
 from bot.record.link import Link, Origin, Provenance
 from bot.record.snapshots import GHOST
 from bot.record.text import Span
@@ -43,11 +43,10 @@ def hide_ghost_login(login: str) -> str:
 
 def format_provenance(provenance: Provenance) -> str:
     """Format a person and their right as ``anna (admin rights)``, or as ``somebody`` if GitHub did not say
-    who it was. The operator's name is that of an account on their machine, so it is not shown as a login.
+    who it was. The operator has no login.
     """
     if provenance.by == OPERATOR and provenance.right is Permission.ADMIN:
-        account = "" if provenance.login == OPERATOR_LOGIN else f" (system account {provenance.login})"
-        return f"the person who runs ecos{account}"
+        return "the person who runs ecos"
     if not hide_ghost_login(provenance.login):
         return "somebody"
     return f"{provenance.login} ({format_permission(provenance.right)} rights)"

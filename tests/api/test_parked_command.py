@@ -20,7 +20,7 @@ def test_parked_command_is_answered_with_the_reason_and_what_to_do(monkeypatch):
     monkeypatch.setattr(decision_worker, "MAX_ENTRY_BYTES", 100)
 
     with pytest.raises(UserMistake, match="did nothing and has parked it") as raised:
-        harness.run(handlers.run_command(None, SimpleNamespace(operator="anna", words=("help",))))
+        harness.run(handlers.run_command(None, SimpleNamespace(words=("help",))))
 
     (row,) = list_parked_causes(harness.state)
     assert row.parked in str(raised.value)

@@ -340,12 +340,8 @@ def test_status_on_a_terminal_begins_without_internal_figures(ecos: Ecos, monkey
     assert everything.lower().index("plan") < everything.index("undecided") < everything.index(", term ")
 
 
-@pytest.mark.parametrize(
-    ("login", "shown"),
-    [("root", "the person who runs ecos (system account root)"), ("operator", "the person who runs ecos")],
-)
-def test_operator_is_not_shown_as_a_github_account(login: str, shown: str) -> None:
-    assert format_provenance(Provenance(OPERATOR, login, Permission.ADMIN)) == shown
+def test_operator_is_not_shown_as_a_github_account() -> None:
+    assert format_provenance(Provenance(OPERATOR, "root", Permission.ADMIN)) == "the person who runs ecos"
 
 
 def test_piped_status_keeps_its_figures_and_says_where_they_are_explained(ecos: Ecos) -> None:

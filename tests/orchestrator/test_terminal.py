@@ -1,12 +1,15 @@
 """The error for a wrong terminal command quotes the operator's input, or names the missing argument."""
 
+import msgspec
 import pytest
 
+from bot.basics.vocabulary import Permission
 from bot.orchestrator.inputs.quoted_input import add_terminal_line
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.replies import render_reply
 from bot.orchestrator.shell import find_operator_answer as told
 from bot.record import codec
+from bot.record.link import Provenance
 from bot.record.payload import Decided
 from tests.orchestrator.decider import Decider
 
@@ -71,6 +74,29 @@ def test_link_from_the_terminal_does_not_name_the_account_of_the_machine() -> No
 
     assert "by operator" in reasons
     assert "root" not in reasons
+
+
+@pytest.mark.parametrize("line", ["link WAZAA#2 uses FLUENCE#1", "track WAZAA#2", "adopt", "docs WAZAA#2"])
+def test_decision_on_a_terminal_command_of_an_earlier_release_has_no_account_of_the_machine(line: str) -> None:
+    decider = Decider()
+    decider.install_app_and_open_items()
+    decider.type_on_terminal(*line.split())
+    decision = decider.entries[-1].entry.payload
+
+    assert b'"login":"operator"' in decision
+    assert b"root" not in decision
+
+
+@pytest.mark.parametrize(
+    ("by", "right", "read_as"),
+    [(0, Permission.ADMIN, "operator"), (7, Permission.ADMIN, "root"), (0, Permission.NONE, "root")],
+)
+def test_stored_provenance_of_the_operator_is_read_without_the_account_of_the_machine(
+    by: int, right: Permission, read_as: str
+) -> None:
+    stored = {"by": by, "login": "root", "right": right}
+
+    assert msgspec.convert(stored, Provenance).login == read_as
 
 
 def test_link_without_a_relation_is_not_answered_with_the_syntax_of_comments() -> None:

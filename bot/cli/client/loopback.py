@@ -3,7 +3,6 @@
 It uses the standard library, since importing httpx2 would take a fifth of the time of ``ecos status``.
 """
 
-import getpass
 import json
 from collections.abc import Mapping
 from contextlib import closing, suppress
@@ -46,13 +45,13 @@ def send_operator_request(
     timeout: float = REQUEST_TIMEOUT_SECONDS,
     path: str = "/operator",
 ) -> Mapping[str, Any]:
-    """Have the local bot carry out ``request`` in this user's name, and return its JSON answer.
+    """Have the local bot carry out ``request`` for the operator, and return its JSON answer.
 
     Raises UserMistake if the bot refuses, and Outage if it fails or does not answer.
     """
     url = f"{read_bot_address(environment)}{path}"
     headers = {"authorization": f"Bearer {read_terminal_token(environment)}", "content-type": "application/json"}
-    body = json.dumps({**request, "operator": _get_operator_name()}, ensure_ascii=False).encode()
+    body = json.dumps(request, ensure_ascii=False).encode()
     response = post_to_bot(url, body, headers, timeout)
     document = _parse_json_object(response)
     match response.status_code:
@@ -87,11 +86,3 @@ def _parse_json_object(response: BotResponse) -> Mapping[str, Any]:
         if isinstance(document := json.loads(response.text), dict):
             return document
     return {}
-
-
-def _get_operator_name() -> str:
-    """Return the user's login name, or "operator" on a machine that has none."""
-    try:
-        return getpass.getuser()
-    except OSError, KeyError:
-        return "operator"

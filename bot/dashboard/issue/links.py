@@ -160,11 +160,9 @@ def _list_sources(link: Link, viewer: Viewer) -> Iterator[LinkSource]:
     record = viewer.audience.state.links[link]
     if declaration := record.declaration:
         how: Literal["command", "draft"] = "draft" if declaration.draft else "command"
-        yield LinkSource(how=how, login=declaration.provenance.public_login, place=None, url=None, quote=None)
+        yield LinkSource(how=how, login=declaration.provenance.login, place=None, url=None, quote=None)
     if record.vouched:
-        yield LinkSource(
-            how="confirmed", login=record.vouched.provenance.public_login, place=None, url=None, quote=None
-        )
+        yield LinkSource(how="confirmed", login=record.vouched.provenance.login, place=None, url=None, quote=None)
     if record.native.by:
         yield LinkSource(how="github", login=hide_ghost_login(record.native.by.login), place=None, url=None, quote=None)
     for proof in record.confirming_proofs or record.active_proofs:

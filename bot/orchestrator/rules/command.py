@@ -6,7 +6,7 @@ Each command is answered once, and all commands of one text are answered in a si
 from collections.abc import Iterator, Sequence
 
 from bot.basics.record import replace
-from bot.basics.vocabulary import OPERATOR, Permission, TextId
+from bot.basics.vocabulary import OPERATOR, OPERATOR_LOGIN, Permission, TextId
 from bot.commands import command as syntax
 from bot.commands.catalogue import get_command_spec
 from bot.commands.command_spec import CommandGroup
@@ -173,7 +173,7 @@ def _has_effect(placed: ParsedLine) -> bool:
 
 
 def _handle_terminal_command(inbound: TerminalCommandSubmitted, situation: Situation) -> Decision:
-    speaker = Speaker(Provenance(OPERATOR, inbound.operator, Permission.ADMIN), situation.now, TERMINAL_LINE_ID)
+    speaker = Speaker(Provenance(OPERATOR, OPERATOR_LOGIN, Permission.ADMIN), situation.now, TERMINAL_LINE_ID)
     return _answer_submitted_line(inbound.words, speaker, situation)
 
 

@@ -258,12 +258,10 @@ def _render_link_reasons(item: IssueId, link: Link, audience: Audience) -> Itera
     if record.declaration is not None:
         provenance = record.declaration.provenance
         draft = record.declaration.draft or ""
-        reasons.append(
-            texts.by_command(login=provenance.public_login, right=provenance.right.name.lower(), draft=draft)
-        )
+        reasons.append(texts.by_command(login=provenance.login, right=provenance.right.name.lower(), draft=draft))
     if record.vouched is not None:
         provenance = record.vouched.provenance
-        reasons.append(texts.confirmed_by(login=provenance.public_login, right=provenance.right.name.lower()))
+        reasons.append(texts.confirmed_by(login=provenance.login, right=provenance.right.name.lower()))
     if record.native.by is not None:
         login = hide_ghost_login(record.native.by.login)
         reasons.append(texts.made_native(login=login, native=render_native_relation(link, audience)))

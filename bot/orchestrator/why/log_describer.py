@@ -123,8 +123,8 @@ class LogDescriber(Record):
                 ReviewDismissed() | CheckRerunOrActionRequested() | MergeGroupChanged() | CommitsPushed() | CiRunEnded()
             ):
                 return self._describe_code_event(inbound)
-            case TerminalCommandSubmitted(operator, words):
-                return f"{operator} typed on the terminal: {quote_as_code(' '.join(words))}"
+            case TerminalCommandSubmitted(words=words):
+                return f"the person who runs ecos typed on the terminal: {quote_as_code(' '.join(words))}"
             case TextRereadDue(_, origin):
                 return f"{self.format_origin(origin)} may name an item that is known by now"
             case ImportEnded(repo):

@@ -7,7 +7,6 @@ from bot.commands.command import Command
 from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.features.agents.recurring_changes.facts import RecurringChangeEnded
 from bot.features.agents.recurring_changes.texts import RecurringChangeEndAnswered, RecurringChangesShown
-from bot.features.agents.split_drafts.facts import hide_local_login
 from bot.orchestrator.inputs.command_answer import (
     CommandAnswer,
     CommandHandler,
@@ -59,7 +58,7 @@ def _handle_recurring_changes(command: Orders, speaker: Speaker, situation: Situ
     )
     if any(speaker.is_late_and_written_before(recurring_changes[plan].given_at) for plan in plans):
         return CommandAnswer(LateCommandSkipped(LateCommandSkipReason.OVERRULED, "orders"))
-    facts = tuple(RecurringChangeEnded(plan, hide_local_login(speaker.provenance)) for plan in plans)
+    facts = tuple(RecurringChangeEnded(plan, speaker.provenance) for plan in plans)
     return CommandAnswer(RecurringChangeEndAnswered(item, was_there=bool(plans)), facts)
 
 

@@ -21,7 +21,7 @@ from bot.features.agents.reverts.listing import is_being_filed
 from bot.features.agents.reverts.opening import OpenRevert
 from bot.features.agents.reverts.texts import RevertOpened, WorkReverted
 from bot.features.agents.runs.drops.facts import DropChanged
-from bot.features.agents.split_drafts.facts import SplitApproved, SplitPart, hide_local_login
+from bot.features.agents.split_drafts.facts import SplitApproved, SplitPart
 from bot.features.plans.drafts.handlers import make_draft_id
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
@@ -61,8 +61,7 @@ def begin_revert(listed: RevertList, person: Actor, situation: Situation) -> Dec
     if listed.home is None or is_being_filed(item, listed.list_pulls(), situation.known):
         return EMPTY_DECISION
     draft = make_draft_id(situation.cause, item)
-    login = hide_local_login(Provenance(person.id, person.login, Permission.WRITE)).login
-    revert = RevertPlan(Actor(person.id, login), situation.now, draft, listed.home, listed.parts)
+    revert = RevertPlan(person, situation.now, draft, listed.home, listed.parts)
     return Decision((RevertPlanChanged(item, revert),), (OpenRevert(IssueId(listed.home, 0), draft),))
 
 

@@ -25,7 +25,7 @@ from bot.features.agents.split.run_choice import RunOptions, choose_run, read_ru
 from bot.features.agents.split.verify import verify_draft
 from bot.features.agents.split_drafts import comment
 from bot.features.agents.split_drafts.entry_dependencies import MAX_FILED_ISSUES
-from bot.features.agents.split_drafts.facts import SPLITS, NewDependency, SplitApproved, SplitPart, hide_local_login
+from bot.features.agents.split_drafts.facts import SPLITS, NewDependency, SplitApproved, SplitPart
 from bot.features.agents.split_drafts.flaws import DraftFlaw, DraftProblem
 from bot.features.agents.split_drafts.inheritance import inherit_needs
 from bot.features.agents.split_drafts.names import (
@@ -126,13 +126,12 @@ def approve_split(approved: DraftApproved, situation: Situation) -> tuple[Fact, 
         mistakes.append(SplitMistake("", "just-edited"))
     if (last_split := SPLITS.of(situation.known).get(draft.item)) is not None and last_split.underway:
         mistakes.append(SplitMistake("", "underway"))
-    approver = hide_local_login(by)
     choice = choose_run(
         draft.item,
         split_draft.run_options,
         situation.known,
         together=approved.together,
-        by=Actor(approver.by, approver.login),
+        by=Actor(by.by, by.login),
         writable=split_draft.writable,
     )
     if isinstance(choice, SplitMistake):
@@ -144,7 +143,7 @@ def approve_split(approved: DraftApproved, situation: Situation) -> tuple[Fact, 
         item=draft.item,
         draft=draft_id,
         body=approved.body,
-        provenance=approver,
+        provenance=by,
         parts=split_draft.parts,
         dependencies=split_draft.dependencies,
         plan_version=get_plan_version(draft.item, situation.known) if has_passages else None,
@@ -153,14 +152,14 @@ def approve_split(approved: DraftApproved, situation: Situation) -> tuple[Fact, 
     )
     facts: list[Fact] = [split]
     if draft.item not in find_master_issues(situation.known):
-        facts.append(TrackingChanged(draft.item, tracked=True, provenance=approver))
+        facts.append(TrackingChanged(draft.item, tracked=True, provenance=by))
     if isinstance(choice, TogetherChosen):
         facts.append(choice)
     if recurring_change:
         facts.append(
             RecurringChangeGiven(
                 draft.item,
-                approver,
+                by,
                 recurring_change.period,
                 recurring_change.script,
                 recurring_change.copy,

@@ -18,7 +18,6 @@ from bot.features.agents.split_drafts.facts import (
     SplitEnded,
     SplitPart,
     SplitUndone,
-    hide_local_login,
     list_awaited_parts,
 )
 from bot.features.agents.split_drafts.texts import SplitReported, SplitUndoing
@@ -182,7 +181,7 @@ def _undo_split(act: UndoableAct, speaker: Speaker, situation: Situation) -> Com
     """Handle `/ecos undo` for a split by marking it as undone, which has its issues closed and ends its order."""
     split = SPLITS.of(situation.known)[act.item]
     filed = tuple(part.item for part in split.parts if part.item)
-    undone = SplitUndone(act.item, hide_local_login(speaker.provenance))
+    undone = SplitUndone(act.item, speaker.provenance)
     endings = tuple(end_recurring_change_of_split(act.item, split, undone.provenance, situation.known))
     message = SplitUndoing(split.draft, act.item, filed, not split.parts, ends_order=bool(endings))
     return CommandAnswer(message, (undone, *endings))

@@ -3,11 +3,10 @@
 from collections.abc import Callable, Iterator, Sequence
 
 from bot.basics.record import Record, replace
-from bot.basics.vocabulary import OPERATOR, DraftId, Index, Instant, IssueId, Relation, RepoId, TextId
+from bot.basics.vocabulary import DraftId, Index, Instant, IssueId, Relation, RepoId, TextId
 from bot.crews.split_draft import Passage
 from bot.features.agents.split_drafts.entry_dependencies import select_awaited_repos
 from bot.features.agents.split_drafts.passages.tables import FILED_PASSAGES, FiledPassages, PlanVersion
-from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, Provenance
 from bot.record.log_text import LogFormatter, format_provenance
@@ -109,11 +108,6 @@ class Split(Record):
         for part in self.parts:
             if part.item is not None:
                 yield from (Link(item, Relation.DEPENDS_ON, part.item) for item in part.holds_up)
-
-
-def hide_local_login(by: Provenance) -> Provenance:
-    """Replace the login of the person at the terminal with "operator", since filed issues name who approved them."""
-    return replace(by, login=DASHBOARD_OPERATOR.login) if by.by == OPERATOR else by
 
 
 def _follow_transferred_item(split: Split, item: IssueId, new_item: IssueId) -> Split:

@@ -305,10 +305,10 @@ def explain_drafts(item: IssueId, audience: Audience) -> Iterator[str]:
         if draft.is_master_issue_update:
             yield texts.update_origin(draft=draft_id, progress=progress)
         elif draft.unasked:
-            yield texts.closed_origin(draft=draft_id, by=draft.by.public_login, progress=progress)
+            yield texts.closed_origin(draft=draft_id, by=draft.by.login, progress=progress)
         else:
             right = draft.by.right.name.lower()
-            yield texts.draft_origin(draft=draft_id, login=draft.by.public_login, right=right, progress=progress)
+            yield texts.draft_origin(draft=draft_id, login=draft.by.login, right=right, progress=progress)
 
 
 @render_message.register

@@ -85,8 +85,8 @@ def test_repair_instructions_from_the_terminal_are_kept_until_the_repair_is_done
     shift.settle()
     assert shift.repairs() == ["repair-requested"]
     assert read_reviews(shift) == [
-        ("root", "maintainer", "Add a test.\nAnd a line in the manual."),
-        ("root", "maintainer", PLAN_FEEDBACK),
+        ("operator", "maintainer", "Add a test.\nAnd a line in the manual."),
+        ("operator", "maintainer", PLAN_FEEDBACK),
     ]
     shift.finish()
     assert (read_reviews(shift), shift.repairs()) == ([], [])

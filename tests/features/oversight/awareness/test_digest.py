@@ -38,7 +38,7 @@ def test_silence_command_hides_a_rule_until_it_expires_or_is_unsilenced() -> Non
     team.run_until_idle().crash_and_restart()
     assert deserialize_state(serialize_state(team.state)).tables == team.state.tables
     assert not team.render_signals_of_rule(RULE, 999), "a master issue stands for its work"
-    assert re.search("`root` for good\n.*`tom` until", team.ask("silenced"))
+    assert re.search("`operator` for good\n.*`tom` until", team.ask("silenced"))
     team.ask(f"unsilence {RULE} {PLAN}\n/ecos unsilence {RULE} {item}")
     assert team.render_signals_of_rule(RULE)
     assert team.ask("silenced") == "No rule is silenced."

@@ -559,7 +559,7 @@ def test_operator_can_request_list_and_approve_drafts_from_the_terminal() -> Non
     (name,) = OPEN_DRAFTS.of(harness.state)
     assert name in operator("t:2", "drafts")
     assert "Approved" in operator("t:3", "approve")
-    assert "is kept up to date for root" in operator("t:4", "drafts")
+    assert "is kept up to date for operator" in operator("t:4", "drafts")
 
     fluence = parse_issue_name("FLUENCE#20")
     harness.act(acts.CloseIssue("anna", fluence.repo, fluence.number))

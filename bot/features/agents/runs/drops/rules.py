@@ -19,7 +19,7 @@ from bot.features.agents.runs.removals.facts import WorkRemoved
 from bot.features.agents.runs.removals.rules import decide_work_removal
 from bot.features.agents.runs.shared_run_facts import MemberChanged, MemberLeft
 from bot.features.agents.runs.shared_run_rules import build_retest_request, list_shared_run_items
-from bot.features.agents.split_drafts.facts import SPLITS, SplitUndone, hide_local_login
+from bot.features.agents.split_drafts.facts import SPLITS, SplitUndone
 from bot.features.plans.drafts.facts import DraftEnded, DraftEndReason
 from bot.features.plans.drafts.table import list_open_drafts
 from bot.features.pulls.merging.observed.dropped_work import build_drop_note
@@ -117,7 +117,7 @@ def _begin_plan_drop(
         yield DraftEnded(draft, DraftEndReason.REJECTED, by)
     split = SPLITS.of(state).get(plan)
     if whole.filing_in and split and not split.undone:
-        yield SplitUndone(plan, hide_local_login(by))
+        yield SplitUndone(plan, by)
 
 
 def _hand_down_needs(effects: DropEffects, drop: IssueDrop, state: State) -> Iterator[Fact]:

@@ -79,7 +79,7 @@ class Terminal:
     def _carry_out(self, words):
         bot = self._bot
         handlers = OperatorHandlers(bot.replica, bot.log_calls.ports, "https://github.com", dict)
-        return bot.run(handlers.run_command(None, CommandLine(words=tuple(words), operator="root")))
+        return bot.run(handlers.run_command(None, CommandLine(words=tuple(words))))
 
     def run(self, *words):
         output = _Console()
