@@ -26,9 +26,10 @@ from bot.api.routes import WebhookRouter, build_messaging_routes, build_operator
 from bot.api.rpc.version_guard import VersionGuard
 from bot.app.adapters import ReplicaAdapters, ReplicaTimeouts
 from bot.app.operations import MESSAGING_OPERATIONS, OPERATIONS, OPERATOR_OPERATIONS, TOOLS
+from bot.app.restore import revoke_restored_access
 from bot.basics.errors import Misconfigured
 from bot.basics.record import Record
-from bot.basics.vocabulary import Instant
+from bot.basics.vocabulary import Index, Instant
 from bot.cluster.group import policy
 from bot.cluster.group.ownership import require_standalone_ledger
 from bot.cluster.group.service import GroupService
@@ -154,6 +155,8 @@ def _build_agreement(
         group = GroupService(settings.group, ledger, settings, adapters.now)
         return group, None, group.engine
     require_standalone_ledger(ledger, ledger.path)
+    if ledger.is_backup():
+        revoke_restored_access(ledger, settings.data_dir)
     return (None, None, adapters.agreement(SoloLog(ledger, load_or_create_replica_id(settings.data_dir), adapters.now)))
 
 
@@ -214,7 +217,8 @@ class Bot:
             as_user=settings.user is not None,
             pages=settings.item_link_base_url,
             lookout=self._attribution.rival_detector,
-            copied_upto=ledger.detect_copy(),
+            # Only a group's first member has the file of a backup. The others get its entries from the log.
+            copied_upto=max(ledger.detect_copy(), settings.group.founded if settings.group else Index(0)),
             may_have_model=_may_have_model(settings),
             planning_profile=settings.planning_profile,
             drafting_profile=settings.drafting_profile,

@@ -83,6 +83,10 @@ class LedgerReader:
         row = self._fetch_one("SELECT value FROM meta WHERE name = ?", (name,))
         return row[0] if row else None
 
+    def is_backup(self) -> bool:
+        """Return whether :meth:`copy_to` has written this file, in any release, and no replica has started on it."""
+        return self.get_meta("starts") is None and self.get_tip().index > 0
+
     def read_page(self, after: Index, limit: int = ENTRIES_PER_PAGE) -> tuple[CommittedEntry, ...]:
         page: list[CommittedEntry] = []
         size = 0

@@ -1,6 +1,6 @@
 """Manages the tokens of readers and workers. What each allows comes from the log, which holds only their hashes."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from hashlib import sha256
 from pathlib import Path
 from secrets import token_hex
@@ -68,6 +68,9 @@ class GrantIndex:
         self._seen_digests.add(change.digest)
         self._applied_index = index
         self.changed.notify_all()
+
+    def get_grants_by_digest(self) -> Mapping[str, ApiTokenGrant]:
+        return self._grants_by_digest
 
     def list_grants(self) -> list[ApiTokenGrant]:
         """Return the grants of all valid tokens, sorted by name."""
@@ -162,6 +165,15 @@ def build_token_import(folder: Path, history: HistoryReader) -> list[Proposal]:
         codec.encode_as_proposal(ApiTokenAddedOrRevoked(*digest_and_grant), TOKENS_LOG_KEY)
         for digest_and_grant in grants.items()
     ]
+
+
+def read_valid_tokens(folder: Path, history: HistoryReader) -> Mapping[str, ApiTokenGrant]:
+    """Return the grants, by digest, of the tokens that a bot in ``folder`` would accept. Raises Misconfigured."""
+    if not history.find_entries_by_key(TOKENS_LOG_KEY):
+        return read_token_file(folder)
+    grants = GrantIndex(history)
+    grants.load_from_log()
+    return grants.get_grants_by_digest()
 
 
 def read_token_file(folder: Path) -> dict[str, ApiTokenGrant]:

@@ -15,6 +15,7 @@ import apsw
 import click
 
 from bot.app.adapters import open_ledger
+from bot.app.restore import revoke_restored_access
 from bot.basics.errors import Misconfigured
 from bot.cli.admin.backup_files import copy_ledger, list_databases
 from bot.cli.output.formatting import print_safe_text, show_result
@@ -180,6 +181,11 @@ def _open_ledger_for_new_group(data_folder: Path, files: GroupFolder, backup: Pa
                     f"{path} belongs to {owner}: {add_advice}for a new group, "
                     "`ecos backup FILE` and `--from FILE` with another ECOS_DATA_DIR"
                 )
+            # `ecos orchestrate` passes the ledger in use, whose tokens stay valid.
+            with LedgerReader(backup or path) as source:
+                is_restored = source.is_backup()
+            if is_restored:
+                revoke_restored_access(ledger, data_folder)
             yield ledger
         undo.pop_all()
     except OSError as error:
