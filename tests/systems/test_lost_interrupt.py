@@ -1,4 +1,4 @@
-"""Ctrl-C ends a command also if it comes while Python runs a finalizer, which drops every exception."""
+"""Ctrl-C ends a command also while it loads, and while Python runs a finalizer, which drops every exception."""
 
 import subprocess
 import sys
@@ -11,6 +11,7 @@ pytestmark = pytest.mark.slow
 
 PROGRAM = """
 import signal, time
+from bot import __main__ as entry
 from bot.cli import main
 
 class Garbage:
@@ -24,7 +25,21 @@ def run_command(*_):
 
 signal.signal(signal.SIGINT, signal.default_int_handler)
 main._run_command = run_command
-raise SystemExit(main.main([]))
+raise SystemExit(entry.main())
+"""
+INTERRUPTED_IMPORT = """
+import signal, sys
+from bot.__main__ import main
+
+class Interrupter:
+    def find_spec(name, *_):
+        if name == "{module}":
+            sys.meta_path.remove(Interrupter)
+            signal.raise_signal(signal.SIGINT)
+
+signal.signal(signal.SIGINT, signal.default_int_handler)
+sys.meta_path.insert(0, Interrupter)
+raise SystemExit(main())
 """
 
 
@@ -41,3 +56,13 @@ def test_ctrl_c_during_a_finalizer_still_ends_the_command():
 def test_other_error_of_a_finalizer_is_still_printed_and_ends_nothing():
     ended = run_command_with_finalizer("raise ValueError('lost')", seconds=0)
     assert (ended.returncode, "ValueError: lost" in ended.stderr) == (0, True)
+
+
+@pytest.mark.skipif(sys.version_info < (3, 15), reason="without lazy imports, all is loaded before ecos begins")
+@pytest.mark.parametrize("module", ["bot.system.lost_interrupts", "bot.cli.main", "click", "bot.cli.lab.sandbox"])
+def test_ctrl_c_while_a_module_loads_ends_the_command_without_a_traceback(module):
+    program = INTERRUPTED_IMPORT.format(module=module)
+    ended = subprocess.run(
+        [sys.executable, "-c", program, "sandbox", "-h"], capture_output=True, text=True, check=False
+    )
+    assert (ended.returncode, ended.stderr) == (EXIT_INTERRUPTED, "")
