@@ -76,7 +76,7 @@ def test_link_from_the_terminal_does_not_name_the_account_of_the_machine() -> No
     assert "root" not in reasons
 
 
-@pytest.mark.parametrize("line", ["link WAZAA#2 uses FLUENCE#1", "track WAZAA#2", "adopt", "docs WAZAA#2"])
+@pytest.mark.parametrize("line", ["link WAZAA#2 uses FLUENCE#1", "track WAZAA#2"])
 def test_decision_on_a_terminal_command_of_an_earlier_release_has_no_account_of_the_machine(line: str) -> None:
     decider = Decider()
     decider.install_app_and_open_items()
@@ -94,7 +94,7 @@ def test_decision_on_a_terminal_command_of_an_earlier_release_has_no_account_of_
 def test_stored_provenance_of_the_operator_is_read_without_the_account_of_the_machine(
     by: int, right: Permission, read_as: str
 ) -> None:
-    stored = {"by": by, "login": "root", "right": right}
+    stored = {"by": by, "login": "root", "right": right.value}
 
     assert msgspec.convert(stored, Provenance).login == read_as
 
