@@ -34,8 +34,13 @@ from bot.cli.index import (
 from bot.cli.plans.comment_commands import catalogue_command
 from bot.cli.terminal import Terminal
 from bot.commands.hints import is_safe_hint, suggest_reading_command
-from bot.system.lost_interrupts import repeat_lost_interrupts
-from bot.system.terminal import configure_output_streams, get_program_name, is_closed_pipe, substitute_program_name
+from bot.system.terminal import (
+    ITEM_PATTERN,
+    configure_output_streams,
+    get_program_name,
+    is_closed_pipe,
+    substitute_program_name,
+)
 
 EXIT_OK = 0
 EXIT_FAILED = 1
@@ -43,7 +48,7 @@ EXIT_USAGE_ERROR = 2
 EXIT_INTERNAL_ERROR = 70
 EXIT_INTERRUPTED = 130
 HELP_WIDTH = 100
-_QUOTED_ITEM = re.compile(r"'([\w./-]*#[0-9]+)'")
+_QUOTED_ITEM = re.compile(f"'({ITEM_PATTERN.pattern})'")
 _ITEM_ARGUMENTS = ("item", "subject", "issue", "plan")
 _ITEM_OPTIONS = ("--issue", "--workflows", "--end", "--despite-checks-of")
 _COMMANDS_WITHOUT_LOGS = ("status", "brief")
@@ -220,8 +225,7 @@ def main(arguments: Sequence[str] | None = None, environment: Mapping[str, str] 
 
     configure_output_streams()
     try:
-        with repeat_lost_interrupts():
-            exit_code = _run_command(list(sys.argv[1:] if arguments is None else arguments), get_terminal)
+        exit_code = _run_command(list(sys.argv[1:] if arguments is None else arguments), get_terminal)
         sys.stdout.flush()
         return exit_code
     except click.UsageError as usage_error:

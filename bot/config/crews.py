@@ -206,7 +206,7 @@ def _explain_missing_key(reference: str, model: ModelSettings) -> str:
         return f"{variable} that {KEY_VARIABLE} names is unset or empty: set it, and start ecos again"
     return (
         f"the settings of {reference.removeprefix(AGENT_KEY_PREFIX)} have none for {model.url_without_credentials}: "
-        "set the variable that they name and restart ecos, or run `ecos up --model 'ADDRESS NAME VARIABLE'`"
+        'set the variable that they name and restart ecos, or run `ecos up --model "ADDRESS NAME VARIABLE"`'
     )
 
 

@@ -1,4 +1,4 @@
-"""Sets up the terminal's streams, and formats commands for the user to type (for PowerShell on Windows)."""
+"""Sets up the terminal's streams, and formats commands for the user to type (on Windows, for PowerShell)."""
 
 import errno
 import os
@@ -20,6 +20,9 @@ PROGRAM_NAME = "ecos"
 ALTERNATIVE_PROGRAM_NAME = "ecos-bot"
 """The second name of this program, for users who have another program called ``ecos``."""
 _UNQUOTED_WORD_PATTERN = re.compile(r"[\w:./\\-]+", re.ASCII)
+ITEM_PATTERN = re.compile(r"[\w./-]*#[0-9]+")
+"""An item, which is suggested between single quotes everywhere. ecos removes them if cmd has not."""
+_SPECIAL_IN_DOUBLE_QUOTES_PATTERN = re.compile(r'["“”„$`]|\\\Z')
 _PROGRAM_NAME_IN_HINT_PATTERN = re.compile(r"(?<=`)ecos(?= [a-z-])")
 _ENABLE_VIRTUAL_TERMINAL_PROCESSING = 4
 _POWERSHELL_QUOTED = "'(?:[^']|'')*'|\"[^\"]*\""
@@ -78,8 +81,12 @@ def shell_quote(word: str) -> str:
 
 
 def format_powershell_word(word: str) -> str:
-    """Quote ``word`` for PowerShell, if it needs quotes."""
-    return word if _UNQUOTED_WORD_PATTERN.fullmatch(word) else _quote_for_powershell(word)
+    """Quote ``word`` for PowerShell, if it needs quotes. Where it can, it uses double ones, the only ones of cmd."""
+    if _UNQUOTED_WORD_PATTERN.fullmatch(word):
+        return word
+    if ITEM_PATTERN.fullmatch(word) or _SPECIAL_IN_DOUBLE_QUOTES_PATTERN.search(word):
+        return _quote_for_powershell(word)
+    return f'"{word}"'
 
 
 def _quote_for_powershell(word: str) -> str:

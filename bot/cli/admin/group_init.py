@@ -4,7 +4,6 @@ an empty log.
 
 import asyncio
 import re
-import shlex
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, closing, contextmanager
 from functools import partial
@@ -37,6 +36,7 @@ from bot.messaging.tokens import build_token_import
 from bot.orchestrator.runtime.recovery import refuse_newer_ledger
 from bot.record.group import GroupMemberSeat
 from bot.system.private_files import make_private_folder
+from bot.system.terminal import shell_quote
 
 MEMBER_SYNTAX = "NAME=HOST:PORT"
 NO_ETCD_WITH_PBFT = "the replicas of a PBFT group keep the log themselves: leave out the options for etcd"
@@ -116,7 +116,7 @@ def init_command(environment: Mapping[str, str], /, members: tuple[str, ...], fo
     print_safe_text(
         f"The files of the group are in {folder}. {describe_fault_tolerance(len(seats), etcd=bool(etcd))}\n"
     )
-    file = shlex.quote(str(files.get_config_path(seats[0].name)))
+    file = shell_quote(str(files.get_config_path(seats[0].name)))
     print_safe_text(f"Start {seats[0].name} here, with the database in {data_folder}:\n  ecos serve --group {file}")
     for seat in seats[1:]:
         print_safe_text(render_start_instructions(files, seat))
@@ -247,7 +247,7 @@ def _render_pbft_instructions(
     ``copied`` says that the group begins with existing log entries, so that each replica needs a copy of the
     ledger.
     """
-    file = shlex.quote(str(files.get_config_path(EXECUTOR_NAME)))
+    file = shell_quote(str(files.get_config_path(EXECUTOR_NAME)))
     ledger_copy = get_ledger_path(files.path)
     yield f"The files of the group are in {files.path}. {advice.describe_fault_tolerance(len(replicas))}\n"
     yield f"Start the executor here, with the database in {data_folder}:\n  ecos executor --group {file}"

@@ -1,6 +1,5 @@
 """The checks of ``ecos doctor`` for the group that a member belongs to."""
 
-import shlex
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -16,6 +15,7 @@ from bot.log.history import CommittedHead
 from bot.log.reader import LedgerReader
 from bot.orchestrator.why.bot_report import BotReport
 from bot.record.plain import from_plain
+from bot.system.terminal import shell_quote
 
 
 def check_group(report: BotReport) -> Iterator[Diagnosis]:
@@ -52,7 +52,7 @@ def check_first_start(file: PbftFile, path: Path, ledger: Path) -> Iterator[Diag
     except (Misconfigured, apsw.Error) as error:
         yield report_wrong("group", str(error))
     else:
-        command = f"ecos {'executor' if file.is_executor else 'serve'} --group {shlex.quote(str(path))}"
+        command = f"ecos {'executor' if file.is_executor else 'serve'} --group {shell_quote(str(path))}"
         yield report_skipped("group", f"the files fit: start it with `{command}`, then run this again to ask GitHub")
 
 

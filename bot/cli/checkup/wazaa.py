@@ -172,7 +172,7 @@ def _render_report(report: Mapping[str, Any], *, sources: bool) -> Iterator[str]
     elif report["passed"]:
         yield f"Passed: {tally}."
     else:
-        yield f"Failed: {tally}. To accept a finding, add its name: --accept '{report['findings'][0]['id']}'"
+        yield f'Failed: {tally}. To accept a finding, add its name: --accept "{report["findings"][0]["id"]}"'
 
 
 def _render_scope_and_theory(report: Mapping[str, Any], *, theory: bool) -> Iterator[str]:

@@ -22,7 +22,7 @@ NO_MODEL = "none"
 EXAMPLE_MODEL_LINE = "http://localhost:4000/v1 my-model GATEWAY_KEY"
 TIMEOUT_SECONDS = 10
 _API_VERSION_PATTERN = re.compile(r"/v\d+\w*(?:/openai)?$")
-_CHANGE_MODEL_HINT = ".\n  Change the model: `ecos up --model 'ADDRESS NAME VARIABLE'`"
+_CHANGE_MODEL_HINT = '.\n  Change the model: `ecos up --model "ADDRESS NAME VARIABLE"`'
 
 
 def parse_model_choice(answer: str, environment: Mapping[str, str]) -> dict[str, str]:

@@ -11,7 +11,7 @@ from bot.runner.agents.command_lines import format_whole_command, parse_command_
 from bot.runner.agents.launch import format_command
 from bot.runner.agents.profiles import DEMO_CONFIG_VARIABLE, load_profile
 from bot.runner.profiles.saved_commands import describe_commands, save_typed_commands
-from bot.system.terminal import split_for_powershell
+from bot.system.terminal import format_powershell_word, split_for_powershell
 from bot.text.secrets import SecretScanner
 from bot.toolchains.project_command import ProjectCommand, place_in_root
 
@@ -126,3 +126,19 @@ def test_search_for_commands_does_not_offer_scripts_as_its_agent(tmp_path):
 
     with pytest.raises(UserMistake, match=r"which agent to ask.*--test"):
         change_commands(environment, ChangeRequest(["acme/api"], None, [], [], ask_agent=True, accept=False))
+
+
+@pytest.mark.parametrize(
+    ("word", "quoted"),
+    [
+        ("uv run pytest", '"uv run pytest"'),
+        (r"C:\Users\Zoé d'Arc", '"C:\\Users\\Zoé d\'Arc"'),
+        ("acme/api#12", "'acme/api#12'"),
+        ("$HOME", "'$HOME'"),
+        ('say "a"', """'say "a"'"""),
+        ("C:\\My plans\\", "'C:\\My plans\\'"),
+    ],
+)
+def test_word_gets_the_quotes_of_cmd_on_windows_unless_powershell_would_change_it(word: str, quoted: str) -> None:
+    assert format_powershell_word(word) == quoted
+    assert split_for_powershell(quoted) == [word]

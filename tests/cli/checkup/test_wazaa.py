@@ -89,7 +89,7 @@ def test_architecture_validation_reports_expected_findings_for_each_configuratio
     [
         ("", 0, "2 of 5 members may fail"),
         ("", 0, "Only 1 of the 4 machines"),
-        ("--strict", 1, "--accept 'shared-machine:a'"),
+        ("--strict", 1, '--accept "shared-machine:a"'),
         ("--strict --accept shared-machine:a", 1, "There is no database in .ecos"),
         ("--strict --accept shared-machine --accept unchecked", 0, "accepted   shared-machine:a"),
         ("--strict --accept shared-machine:b --accept unchecked", 1, ":b matches no finding"),

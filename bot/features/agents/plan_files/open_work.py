@@ -43,7 +43,7 @@ def require_work(file: PlanFile, state: State, *, has_planner: bool) -> int | No
         )
     is_whole = all(unit.head is None for unit in plan.units)
     if file.path and is_whole and not _asks_for_work(plan.layout):  # What is typed always does.
-        choose_model = "Choose one with `ecos up --model 'ADDRESS NAME VARIABLE'`"
+        choose_model = 'Choose one with `ecos up --model "ADDRESS NAME VARIABLE"`'
         if state.is_sandbox:
             choose_model = "Set ECOS_LLM before you start the sandbox"
         raise FileRefused(
