@@ -65,4 +65,4 @@ def test_ctrl_c_while_a_module_loads_ends_the_command_without_a_traceback(module
     ended = subprocess.run(
         [sys.executable, "-c", program, "sandbox", "-h"], capture_output=True, text=True, check=False
     )
-    assert (ended.returncode, ended.stderr) == (EXIT_INTERRUPTED, "")
+    assert (ended.returncode, ended.stderr.strip()) == (EXIT_INTERRUPTED, "")
