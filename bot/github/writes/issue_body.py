@@ -9,10 +9,20 @@ https://docs.github.com/rest/issues/issues#update-an-issue
 from typing import Any
 
 from bot.basics.errors import Outage
+from bot.basics.record import replace
+from bot.basics.vocabulary import Instant
+from bot.github.changes import ChangedItem, build_editors_call, read_editors
 from bot.github.objects import parse_shape
 from bot.github.port import Call
 from bot.github.reader import RestIssue
-from bot.github.writes.classify import CallSuccess, PermanentRefusal, RetryLater, send_and_classify
+from bot.github.writes.classify import (
+    MIN_RETRY_DELAY,
+    CallSuccess,
+    PermanentRefusal,
+    RetryLater,
+    compute_retry_delay,
+    send_and_classify,
+)
 from bot.github.writes.own_comments import build_thread_path
 from bot.github.writes.task import WriteTask
 
@@ -29,6 +39,20 @@ async def fetch_issue_body(task: WriteTask) -> CallSuccess | PermanentRefusal | 
 async def fetch_issue_title(task: WriteTask) -> CallSuccess | PermanentRefusal | RetryLater:
     call = Call(task.installation, "GET", build_thread_path(task))
     return await send_and_classify(task, call, lambda answer: _parse_issue(task, answer).title)
+
+
+async def fetch_last_body_edit(task: WriteTask) -> CallSuccess | PermanentRefusal | RetryLater:
+    """Fetch the ``LastEdit`` of the body of the action's item, which is None if GitHub shows none."""
+    call = Call(task.installation, "GET", build_thread_path(task))
+    node = await send_and_classify(task, call, lambda answer: parse_shape(answer, ChangedItem, "an issue").node_id)
+    if not isinstance(node, CallSuccess):
+        return node
+    answered = await task.send(build_editors_call(task.installation, [node.body]))
+    try:
+        return replace(node, body=read_editors(answered.outcome).get(node.body))
+    except Outage as outage:
+        delay = compute_retry_delay(MIN_RETRY_DELAY, task.tries.failure_count)
+        return RetryLater(str(outage), answered.at, Instant(answered.at + delay), uncertain=False)
 
 
 async def write_issue_body(task: WriteTask, body: str) -> CallSuccess | PermanentRefusal | RetryLater:

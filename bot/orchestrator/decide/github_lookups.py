@@ -549,4 +549,8 @@ def _is_own_edit_of_stored_body(inbound: Inbound, state: State) -> bool:
     """Return whether ``inbound`` is ecos's edit of the stored description, so that their order is certain."""
     if not isinstance(inbound, ItemWritten) or not inbound.relayed:
         return False
-    return state.items[inbound.item.id].body == inbound.replaced
+    stored_item = state.items[inbound.item.id]
+    edits = state.body_edits.get(stored_item.id, ())
+    # If the item has changed since ecos planned the edit, a person may have put the same description back.
+    is_unchanged = any(edit.planned and edit.at == stored_item.updated_at for edit in edits)
+    return is_unchanged and stored_item.body == inbound.replaced

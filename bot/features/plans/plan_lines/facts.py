@@ -67,7 +67,7 @@ class EditLines(BodyEdit):
         lines = _add_ticked_boxes(get_line_edit_state(self.item, branch), self.boxes)
         if done.text is not None:
             _store_if_item_exists(branch, self.item, replace(lines, written=self, at=now, unread=True), index)
-        elif pending.uncertain:
+        elif pending.uncertain or pending.attempting:
             _store_if_item_exists(branch, self.item, lines, index)
 
 

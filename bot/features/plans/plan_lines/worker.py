@@ -87,7 +87,7 @@ class LineWorker(FeatureWorker):
     async def _propose_due_ticks(self, item: IssueId) -> None:
         """Log a ``TicksDue`` if the plan ``item`` has boxes to tick and may be edited now.
 
-        An edit that was not written is tried again when the issue changes, or on another day.
+        An edit that was not written is tried again when the plan or the item of a box changes, or on another day.
         """
         context = self._context
         state = self._context.state
@@ -107,7 +107,8 @@ class LineWorker(FeatureWorker):
             return
         description, boxes = due_ticks
         text = make_salted_text(description, self._gather_dependencies.salt(), Place(item.repo, item.number))
-        dedup_key = f"tick {snapshot.body} {snapshot.updated_at} {boxes} {context.now // DAY}"
+        updated_at = max(state.items[changed].updated_at for changed in (item, *(box.item for box in boxes)))
+        dedup_key = f"tick {snapshot.body} {updated_at} {boxes} {context.now // DAY}"
         await self._propose_once(TicksDue(item, snapshot.body, text.id, boxes), item, dedup_key, text)
 
     async def _propose_once(self, inbound: Inbound, item: IssueId, dedup_key: str, *texts: Text) -> None:

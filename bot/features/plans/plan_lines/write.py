@@ -4,10 +4,11 @@ from copy import replace
 
 from bot.features.plans.drafts.body_edits import find_earliest_body_write_time
 from bot.features.plans.plan_lines import diff
-from bot.features.plans.plan_lines.facts import EditLines
+from bot.features.plans.plan_lines.draft import compute_due_ticks
+from bot.features.plans.plan_lines.facts import EditLines, get_line_edit_state
 from bot.features.plans.plan_lines.texts import TEXTS
 from bot.github.writes.classify import CallSuccess, postpone_or_give_up
-from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS, fetch_issue_body, write_issue_body
+from bot.github.writes.issue_body import MAX_BODY_CODE_POINTS, fetch_issue_body, fetch_last_body_edit, write_issue_body
 from bot.github.writes.reply import post_reply, settle_reply
 from bot.github.writes.retry_timing import classify_failure_with_quiet_period, postpone_if_too_soon
 from bot.github.writes.task import GivenUp, WritePerformed, WriteResult, WriteTask
@@ -30,7 +31,16 @@ async def write_edited_lines(task: WriteTask) -> WriteResult:
     done = WritePerformed(200, text=hash_section_content(task.restored), as_of=task.as_of, already=True)
     if diff.replace_text_in_body(current.body, task.restored, task.restored) is not None:
         return done
+    if not task.present:
+        return replace(done, text=None)
     body = diff.replace_text_in_body(current.body, task.over, task.restored)
+    if body is not None and task.tries.uncertain and task.tries.first is not None:
+        last_edit = await fetch_last_body_edit(task)
+        if not isinstance(last_edit, CallSuccess):
+            return postpone_or_give_up(task, last_edit)
+        # An earlier attempt may have ticked a box that a person has unticked since. GitHub's times are whole seconds.
+        if last_edit.body is not None and last_edit.body.at > task.tries.first - 1000:
+            body = None
     if body is None or len(body) > MAX_BODY_CODE_POINTS:
         result = done if task.text is None else await post_reply(task)
         reason = "the description has changed, or would be too long"
@@ -51,9 +61,21 @@ def _attach_texts(task: WriteTask, action: EditLines, audience: Audience) -> Wri
     return replace(
         task,
         text=str(TEXTS[audience.language].not_written(undoes=action.undoes)) if should_notify else None,
+        present=not action.boxes or _are_ticks_still_due(action, audience),
         restored=audience.words(action.text),
         over=audience.words(action.over),
     )
+
+
+def _are_ticks_still_due(action: EditLines, audience: Audience) -> bool:
+    """Return whether ``--tick`` would tick the boxes of ``action`` now.
+
+    While a write waits, work may be reverted or reopened, and ecos never unticks a box.
+    """
+    if get_line_edit_state(action.item, audience.state).ticking is None:
+        return False
+    _, due_boxes = compute_due_ticks(action.item, audience) or ("", ())
+    return {*action.boxes} <= {*due_boxes}
 
 
 WRITE = WriteKind(
