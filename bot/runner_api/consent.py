@@ -58,6 +58,17 @@ class CheckPushes(Arguments, frozen=True):
     pushes: Annotated[tuple[ReportedPush, ...], Meta(max_length=MAX_REPORTED_PUSHES)]
 
 
+class ReadContext(Arguments, frozen=True):
+    """Read the context for the prompt of the attempt with ``token``, as far as the readers of its issue may see it.
+
+    Unlike the agent's own call, this also returns words that nobody has allowed, so ``CheckWords`` comes next.
+    """
+
+    profile: ProfileName
+    item: Item
+    token: Annotated[int, Meta(ge=0, le=2**53)]
+
+
 class CheckWords(Arguments, frozen=True):
     """Ask whether the attempt at ``item`` may use the context that it has just fetched. It answers as ``CheckPushes``.
 

@@ -39,11 +39,14 @@ BEGIN_REVIEW = Operation(
 )
 REPORT_REVIEW = Operation("runs.report_review", reviews.ReportReview, bool, effect=IDEMPOTENT, right=RUNNER)
 CHECK_PUSHES = Operation("runs.check_pushes", consent.CheckPushes, str, effect=IDEMPOTENT, right=RUNNER)
+READ_CONTEXT = Operation(
+    "runs.read_context", consent.ReadContext, agent_tools.ContextReport, effect=READS, right=RUNNER, slow=True
+)
 CHECK_WORDS = Operation("runs.check_words", consent.CheckWords, str, effect=IDEMPOTENT, right=RUNNER)
 TAKE_JOB = Operation("runs.take_job", jobs.TakeJob, jobs.TakeResult, effect=IDEMPOTENT, right=RUNNER)
 REPORT_JOB = Operation("runs.report_job", jobs.ReportJob, jobs.ReportResult, effect=IDEMPOTENT, right=RUNNER)
 
-# A runner calls these two tools in the name of its agent.
+# The handlers of these two tools build on those of runners.
 CONTEXT = Tool(
     name="work.context",
     params=agent_tools.Context,

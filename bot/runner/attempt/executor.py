@@ -46,8 +46,9 @@ from bot.runner.named_people import WordsNotAllowed, check_words
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.result import AttemptResult
 from bot.runner_api import runs
-from bot.runner_api.agent_tools import Context, ContextReport
-from bot.runner_api.operations import CONTEXT
+from bot.runner_api.agent_tools import ContextReport
+from bot.runner_api.consent import ReadContext
+from bot.runner_api.operations import READ_CONTEXT
 from bot.runner_api.pins import FailedCommand
 from bot.system.tasks import cancel_and_wait
 
@@ -388,13 +389,10 @@ class AttemptExecutor:
             raise PullClosed("the pull request of its plan was closed meanwhile")
 
     async def _fetch_issue_context(self, *, is_pushing: bool) -> ContextReport:
-        """Fetch the issue's context for the prompt from the bot, using the agent's own token.
-
-        That token sees only what the issue's readers may see, and it expires with the claim.
-        """
-        request = Context(self.spec.item, runs.MAX_CONTEXT_CHARS)
+        """Fetch the issue's context for the prompt from the bot. It has only what the issue's readers may see."""
+        request = ReadContext(self._parts.profile.name, self.spec.item, self.spec.token)
         try:
-            context = await self._parts.bot.call_with_retry(CONTEXT, request, self.spec.issue_token)
+            context = await self._parts.bot.call_with_retry(READ_CONTEXT, request)
             if not is_pushing:  # By then no model reads it any more.
                 await check_words(self._parts, self.spec.text_digest)
         except (Misconfigured, UserMistake) as refusal:

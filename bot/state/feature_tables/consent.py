@@ -40,6 +40,11 @@ class RequestKind(StrEnum):
         """Whether a consent to tests alone is enough for it."""
         return self in (RequestKind.TEST, RequestKind.MERGE, RequestKind.PUSH, RequestKind.SOURCE)
 
+    @property
+    def has_words(self) -> bool:
+        """Whether it adds to what an agent reads in its context."""
+        return self in (RequestKind.EDIT, RequestKind.FEEDBACK, RequestKind.ANSWER)
+
 
 class WorkRequest(Record):
     """Something that ``by`` has done at ``item``. A runner acts on it only for a person whom its user has named."""

@@ -22,10 +22,10 @@ from bot.runner.github.pushes import TokenAccount
 from bot.runner.named_people import describe_named_people
 from bot.runner.prompts.task import AttemptSituation, render_prompt
 from bot.runner_api import agent_tools, runs
-from bot.runner_api.consent import CheckWords
+from bot.runner_api.consent import CheckWords, ReadContext
 from bot.runner_api.jobs import OfferedProfile, ReportJob, TakeJob
 from bot.runner_api.merge_tests import MergeTestJob, ReportedFiles, ReportMergeTest
-from tests.features.agents.claims.harness import AgentHarness, build_grant
+from tests.features.agents.claims.harness import AgentHarness
 from tests.features.agents.runs.head_tests.harness import SOUND
 from tests.lab.sandbox.client import APP_ID, SECRET, START, public_key
 from tests.replica.virtual import SimulationSettings
@@ -117,8 +117,7 @@ class VirtualLaptop:
         while self.deeds_before_prompt:
             self.deeds_before_prompt.pop()()
             harness.wait(CALL_INTERVAL)
-        grant = replace(build_grant(f"{PROFILE}/laptop-1"), only=issue_named(self.world.store, job.item).at)
-        context = harness.run(harness.request(grant, agent_tools.Context(job.item, runs.MAX_CONTEXT_CHARS)))
+        context = self._call(ReadContext(PROFILE, job.item, job.token))
         if self._call(CheckWords(PROFILE, self._describe_people(), job.item, job.text_digest)):
             self._call(runs.End(PROFILE, job.token, AgentAttemptEnding.STOPPED))
             return None

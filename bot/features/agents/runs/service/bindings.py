@@ -31,10 +31,11 @@ def bind_runner_operations(runs: RunService, claims: ClaimTools) -> list[Handler
         bind_handler(operations.BEGIN_REVIEW, runs.begin_review),
         bind_handler(operations.REPORT_REVIEW, runs.record_review_use),
         bind_handler(operations.CHECK_PUSHES, runs.check_pushes),
+        bind_handler(operations.READ_CONTEXT, runs.read_context_for_prompt),
         bind_handler(operations.CHECK_WORDS, runs.check_words),
         bind_handler(operations.TAKE_JOB, runs.take_job),
         bind_handler(operations.REPORT_JOB, runs.report_job),
-        bind_handler(operations.CONTEXT, claims.get_issue_context),
+        bind_handler(operations.CONTEXT, runs.read_context_for_agent),
         bind_handler(operations.ASK, claims.holds.ask_question),
     ]
 

@@ -5,11 +5,13 @@ from functools import partial
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
+from bot.basics.errors import UserMistake
 from bot.basics.record import replace
 from bot.basics.vocabulary import Instant, IssueId, IssueRef, Language, Permission, RepoId, UserId
 from bot.features.agents.runs.consent.facts import RequestsSeen
 from bot.features.agents.runs.consent.texts import explain_request_wait
 from bot.features.agents.runs.service.issue_text import hash_stored_issue_text
+from bot.features.agents.runs.turns.live_facts import Runner
 from bot.features.agents.tools.repairs import find_repairable_pull
 from bot.github import changes, listing, reader
 from bot.github.objects import NOBODY, GitHubAccount, parse_shape, to_actor, to_instant
@@ -17,7 +19,9 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.observed import PLACEHOLDER_USER_ID
 from bot.record.snapshots import Actor, hash_branch_name
 from bot.runner_api import consent as types
+from bot.state.feature_tables.accounts import find_booking
 from bot.state.feature_tables.approvals import find_current_approval
+from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.batches import BATCH_ISSUES
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.claims import find_closing_items
@@ -145,6 +149,22 @@ async def check_words(calls: Calls, caller: Caller, params: types.CheckWords) ->
         await read_unseen_changes(calls, caller, people, item)
     unallowed = await fetch_unallowed(caller, people, item, find_repairable_pull(caller, item))
     return _explain_wait(caller, people, item, unallowed) if unallowed else ""
+
+
+async def refuse_unallowed_words(caller: Caller, item: IssueId, runners: Iterable[Runner]) -> None:
+    """Raise UserMistake if the agent at work on ``item`` would read words that nobody has allowed. Raises Outage."""
+    attempt = AGENT_RUNS.of(caller.state)[item].attempts[-1]
+    booking = find_booking(attempt.profile, attempt.token, caller.state)
+    same_process = (runner for runner in runners if booking and runner.name == booking.runner)
+    members = (member for runner in same_process for member in runner.chain)
+    people = next((member.people for member in members if member.profile == attempt.profile), None)
+    unallowed = await fetch_unallowed(caller, people or NamedPeople(), item, find_repairable_pull(caller, item))
+    # After a restart of the bot, a busy runner has not yet said for whom it works. It has checked the older words.
+    if any(request.kind.has_words and (people or request.at >= attempt.began) for request in unallowed):
+        raise UserMistake(
+            "somebody has written on this issue or its plan since you began, and nobody has allowed you to read that. "
+            "Go on with the task as your prompt has it."
+        )
 
 
 def _explain_wait(caller: Caller, people: NamedPeople, item: IssueId, unallowed: Sequence[WorkRequest]) -> str:

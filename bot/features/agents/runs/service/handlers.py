@@ -4,7 +4,7 @@ from copy import replace as replace_fields
 from functools import partial
 
 from bot.api.at_leader import LeaderHandlers
-from bot.api.caller import Caller
+from bot.api.caller import Caller, build_caller
 from bot.api.calls import Calls
 from bot.api.staleness import SLOW_OPERATION_WAIT_SECONDS
 from bot.basics.errors import Outage, UserMistake
@@ -49,8 +49,8 @@ from bot.runner_api import drops as drop_types
 from bot.runner_api import inspection, run_listing, siblings
 from bot.runner_api import pins as pin_arguments
 from bot.runner_api import runs as types
-from bot.runner_api.agent_tools import Context
-from bot.runner_api.consent import Allow, AllowResult, CheckPushes, CheckWords
+from bot.runner_api.agent_tools import Context, ContextReport
+from bot.runner_api.consent import Allow, AllowResult, CheckPushes, CheckWords, ReadContext
 from bot.runner_api.jobs import ReportJob, ReportResult, TakeJob, TakeResult
 from bot.runner_api.reviews import BeginReview, ReportReview, ReviewAllowance
 from bot.state.feature_tables.accounts import find_booking
@@ -191,6 +191,25 @@ class RunService:
 
     async def check_pushes(self, caller: Caller, params: CheckPushes) -> str:
         return await consent.check_pushes(self._calls, await build_agent_caller(caller, params.profile), params)
+
+    async def read_context_for_prompt(self, caller: Caller, params: ReadContext) -> ContextReport:
+        """Return the context as the token of the attempt's agent sees it."""
+        profile = (await build_agent_caller(caller, params.profile)).holder.agent
+        booking = find_booking(profile, Index(params.token), caller.state)
+        if booking is None:
+            raise UserMistake("this attempt has ended")
+        grant = ApiTokenGrant(profile, agent=True, instance=booking.slot, only=booking.item)
+        agent = await build_caller(grant, caller.access, caller.ports)
+        return await self._build_issue_context(agent, Context(params.item, types.MAX_CONTEXT_CHARS))
+
+    async def read_context_for_agent(self, caller: Caller, params: Context) -> ContextReport:
+        """Handle the tool ``context``. A runner's agent gets no words that would have kept it from starting."""
+        # Reading the comments records who has written them.
+        report = await self._build_issue_context(caller, params)
+        if caller.grant.only:
+            runners = self.known_runners.list_connected(caller.state, caller.ports.now())
+            await consent.refuse_unallowed_words(caller, caller.grant.only, runners)
+        return report
 
     async def check_words(self, caller: Caller, params: CheckWords) -> str:
         return await consent.check_words(self._calls, await build_agent_caller(caller, params.profile), params)
