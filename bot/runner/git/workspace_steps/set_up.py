@@ -67,6 +67,8 @@ class SetUpSteps(RemovalSteps):
             tree = await self._open_tree(git)
             if record.local_files_digest != files.digest:  # A build may have their values, or another person's code.
                 await self._remove_installed_files(git)
+                if files.withheld_names:  # An agent may have left a copy, such as .env.backup.
+                    await tree.git("clean", "-fdqX")
             await remove_local_files(tree, self.path, {*record.local_files, *files.withheld})
             # The paths are recorded first, so that no kill leaves a file of which the record knows nothing.
             record.local_files = dict.fromkeys((file.path for file in files.given), "")
