@@ -44,6 +44,7 @@ _TOKEN = compile_lazily(r"[A-Za-z0-9+_-]{12,}+=*")
 _KEY_LINE = compile_lazily(r"^[A-Za-z0-9+/]{12,}=*$", re.MULTILINE)
 _UUID = compile_lazily(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}", re.IGNORECASE)
 _WORD = compile_lazily(r"[A-Z]?[a-z]+|[A-Z]+(?![a-z])|[0-9]+")
+_PATH = compile_lazily(r"(?:~|\.\.?|[A-Za-z]:|/[A-Za-z][a-z]{2,})[/\\]")
 _SIGN = compile_lazily(r"[^\w\s/.:,=+@-]")
 """Matches a sign that generators put into keys, and that addresses, dates and lists lack."""
 _MIN_RANDOM_CHARS = 12
@@ -77,11 +78,31 @@ def extract_secrets_from_file(text: str) -> dict[str, str]:
     return secrets
 
 
+def extract_named_secrets(text: str) -> dict[str, str]:
+    """Return the values in a JSON document whose own names say that they are secrets, and the passwords in addresses.
+
+    A broken document has none.
+    """
+    secrets = {}
+    with suppress(ValueError, RecursionError):
+        for path, value in _walk_values("", parse_jsonc_object(text), set()):
+            name = path.rpartition(".")[2]  # The rest may have the name of a project, such as ~/code/auth.
+            secrets |= dict.fromkeys(extract_secrets_from_variables({_WORD_BORDER.sub("_", name): value}), name)
+    return secrets
+
+
 def read_variables(text: str) -> dict[str, str]:
     """Return the variables that ``text`` sets as a ``.env``. References to other variables stay as they are."""
     variables = dotenv_values(stream=StringIO(text), interpolate=False)
     # The library takes anything before an equals sign for a name, such as half a line of JSON.
     return {name: value for name, value in variables.items() if value and re.fullmatch(r"[\w.-]+", name)}
+
+
+def extract_generated_secrets(value: str) -> list[str]:
+    """Return what looks generated in the value of a variable, such as a licence or the key in a webhook's address."""
+    if _PATH.match(value):  # Nix and temporary folders have hashes in their names.
+        return []
+    return [value, *_list_random_words(value)] if _is_random_as_a_whole(value) else _list_random_words(value)
 
 
 def is_plain_word(value: str) -> bool:

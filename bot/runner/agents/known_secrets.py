@@ -5,6 +5,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from itertools import pairwise
 
 from bot.runner.agents import environment
+from bot.runner.agents.hidden_keys import read_hidden_keys
 from bot.runner.agents.local_sources import read_all_sources
 from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.profile_keys import RepositorySteps
@@ -42,11 +43,13 @@ def list_plain_words(profile: AgentLaunchProfile, runner_environment: Mapping[st
 
 
 def _gather_secrets_of_files(profile: AgentLaunchProfile, runner_environment: Mapping[str, str]) -> SecretScanner:
-    return recall_secrets(
+    hidden_keys = (keys for each in _iter_profiles(profile) for keys in read_hidden_keys(each, runner_environment))
+    paths = (
         path
         for each in _iter_profiles(profile)
         for path in (*read_all_sources(each, runner_environment), *read_settings_for_secrets(each, runner_environment))
     )
+    return SecretScanner.merge((*hidden_keys, recall_secrets(paths)))
 
 
 def _iter_profiles(profile: AgentLaunchProfile) -> Iterator[AgentLaunchProfile]:

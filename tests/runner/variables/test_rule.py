@@ -142,3 +142,18 @@ def test_listed_key_of_any_provider_brings_its_address_unless_the_profile_has_ch
 def test_only_an_agent_without_isolation_finds_the_keyring(recipient, is_isolated, names):
     shell = {"DBUS_SESSION_BUS_ADDRESS": "unix:path=/run/bus", "XDG_RUNTIME_DIR": "/run/1", "CARGO_HOME": "/cargo"}
     assert {*grant(recipient, shell=shell, is_isolated=is_isolated).variables} == names
+
+
+@pytest.mark.guard
+@pytest.mark.parametrize("recipient", [FOREIGN_AGENT, FOREIGN_COMMAND])
+def test_anothers_commits_get_no_listed_value_that_looks_generated_whatever_its_name(recipient):
+    secrets = {"LICENCE": "q7Zr4Km9Xw2Lp8Vd", "ALERTS": "https://hooks.acme.test/services/q7Zr4Km9Xw2Lp8Vd"}
+    settings = {
+        "JAVA_HOME": "/nix/store/9f2kq7zr4km9xw2lp8vd1c5b3n6h0aja-jdk",
+        "CODER_MODEL": "Qwen3Coder480BA35B",
+        "DATABASE": "shop_test_2024",
+    }
+
+    granted = grant(recipient, shell=secrets | settings, listed=secrets | settings)
+
+    assert (granted.variables, granted.withheld) == (settings, ("LICENCE", "ALERTS"))

@@ -9,7 +9,13 @@ from bot.runner.agents.environment import FIXED_VARIABLES, select_base_variables
 from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.agents.source_variables import has_password, is_source_variable
 from bot.runner.agents.variables.references import Reference, iter_references
-from bot.runner.agents.variables.rule import Recipient, UserVariables, grant_variables, has_secret
+from bot.runner.agents.variables.rule import (
+    Recipient,
+    UserVariables,
+    grant_variables,
+    has_secret,
+    list_generated_secrets,
+)
 from bot.runner.agents.variables.settings import read_agent_settings
 from bot.runner.agents.variables.source_paths import list_password_files
 from bot.runner_api.preflight.report import PreflightObstacle, Problem
@@ -91,7 +97,8 @@ def list_granted_secrets(profile: AgentLaunchProfile, shell: Mapping[str, str]) 
     passwords = {name: value for name, value in sources.items() if has_password(name, value)}
     # A key or a password may have any name. An address or a list of settings is a secret only in part.
     whole = (value for value in (keys | passwords).values() if not re.search(r"://|^\s*\{", value))
-    return [*extract_secrets_from_variables(others | keys | passwords), *whole]
+    generated = (secret for name in others for secret in list_generated_secrets(user, name))
+    return [*extract_secrets_from_variables(others | keys | passwords), *whole, *generated]
 
 
 def list_command_conditions(profile: AgentLaunchProfile, shell: Mapping[str, str], repository: str) -> list[object]:

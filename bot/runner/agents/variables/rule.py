@@ -11,6 +11,7 @@ from bot.runner.agents.source_variables import (
     remove_sign_in,
 )
 from bot.runner.agents.variables.providers import is_likely_model_key, list_address_variables
+from bot.text.file_secrets import extract_generated_secrets
 from bot.text.secrets import SecretScanner, extract_secrets_from_variables
 
 KEYRING_VARIABLES = ("DBUS_SESSION_BUS_ADDRESS", "XDG_RUNTIME_DIR")
@@ -99,11 +100,22 @@ def has_secret(name: str, value: str) -> bool:
     return any(extract_secrets_from_variables({name: value})) or bool(SecretScanner().find(value))
 
 
+def list_generated_secrets(user: UserVariables, name: str) -> list[str]:
+    """List what looks generated in a variable that the profile takes from the shell, whatever its name says."""
+    # The name of a model, or the address of a gateway or of a package source, may look generated too.
+    is_setting = name in user.shipped or is_likely_model_key(name) or is_source_variable(name)
+    if name not in user.listed or name in user.written or is_setting:
+        return []
+    return extract_generated_secrets(user.shell.get(name, ""))
+
+
 def _is_secret(user: UserVariables, name: str, value: str) -> bool:
     if is_source_variable(name):
         return has_password(name, value) or (name in user.password_files and value == user.shell[name])
     if value in (user.shell.get(key) or user.written.get(key) for key in user.agent_keys):
         return bool(value)
+    if list_generated_secrets(user, name):
+        return True
     if value == user.shell.get(name):
         return has_secret(name, value)
     # What stands in a profile or a command is often a placeholder, such as `DB_PASSWORD: postgres`.
