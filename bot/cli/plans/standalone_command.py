@@ -21,6 +21,7 @@ from bot.cli.scan.running import ScanClient, add_rate_limit_wait
 from bot.cli.scan.screen import show_progress_bar
 from bot.cli.standalone import reading
 from bot.cli.standalone.agent import StandaloneRunner
+from bot.cli.standalone.agent_consent import may_start_agent
 from bot.cli.standalone.choice import UnservedCommand, UnservedReason, find_unserved_command
 from bot.cli.standalone.session import WRITERS, DraftSession, StandaloneDraft
 from bot.cli.standalone.usage import count_model_usage
@@ -107,6 +108,8 @@ async def _write_with_progress_bar(
 ) -> StandaloneDraft:
     may_ask_model = crew_settings.model.name != EXTRACTIVE and unserved.command.agent in ("", NO_AGENT)
     async with client.connect() as github:
+        if agent_runner and not await may_start_agent(agent_runner, unserved, github):
+            agent_runner = None
         session = DraftSession(
             command=unserved.command,
             target=unserved.target,

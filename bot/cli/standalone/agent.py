@@ -23,6 +23,7 @@ from bot.orchestrator.jobs.board import JobBoard
 from bot.orchestrator.jobs.posted import PostedJob
 from bot.record.draft import CrewFault
 from bot.record.readings import PlanningInput
+from bot.runner.agents.fence.choices import read_choices
 from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.jobs.leftovers import use_job_files
 from bot.runner.parts import RunnerParts
@@ -51,6 +52,15 @@ class StandaloneRunner:
         async with self._open_parts():
             pass
 
+    async def lacks_isolation(self) -> bool:
+        """Return whether the agent would run without isolation, although the user has not chosen that.
+
+        Raises Misconfigured.
+        """
+        profile = await self._load_profile()
+        is_chosen = profile.declines_bubblewrap or read_choices(self._settings).answer is False
+        return not (profile.has_wrapper or is_chosen)
+
     async def serve(self, board: JobBoard) -> None:
         """Do the jobs that are posted on ``board``, until this is cancelled."""
         while True:
@@ -61,21 +71,25 @@ class StandaloneRunner:
                     posted.end(CrewFault.AGENT_FAILED, str(error))
             await asyncio.sleep(POLL_INTERVAL_SECONDS)
 
+    async def _load_profile(self) -> AgentLaunchProfile:
+        if self._profile is None:
+            load = partial(load_local_profile, self.name, locate_runner_folder(self._settings, None), self._settings)
+            self._profile = await asyncio.to_thread(isolate_if_possible, load, self._settings, _tell)
+        return self._profile
+
     @asynccontextmanager
     async def _open_parts(self) -> AsyncIterator[RunnerParts]:
         """Yield what the agent works with, inside bubblewrap if that works. Raises Misconfigured and UserMistake."""
         folder = locate_runner_folder(self._settings, None)
-        if self._profile is None:
-            load = partial(load_local_profile, self.name, folder, self._settings)
-            self._profile = await asyncio.to_thread(isolate_if_possible, load, self._settings, _tell)
-        if self._profile.script:
+        profile = await self._load_profile()
+        if profile.script:
             raise UserMistake(f"{self.name} is a script, and a draft needs an agent")
         try:
             folder = folder.create()
             folder.create_subfolders()
-            async with open_runner_parts(self._settings, self._profile.without_steps(), folder, has_bot=False) as parts:
+            async with open_runner_parts(self._settings, profile.without_steps(), folder, has_bot=False) as parts:
                 parts.check_programs()
-                warn_of_missing_wrapper(self._profile, folder, _tell)
+                warn_of_missing_wrapper(profile, folder, _tell)
                 yield replace(parts, report=lambda event: _tell(event.detail))
         except OSError as error:
             raise Misconfigured(f"{folder.root} cannot be used: {error.strerror or error}") from None

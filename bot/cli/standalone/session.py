@@ -86,8 +86,6 @@ class DraftSession:
 
     async def run(self, folder: Path, on_progress: Callable[[str], None]) -> StandaloneDraft:
         """Read GitHub into a new ledger in ``folder``, and write the draft. Raises UserMistake or Outage."""
-        if self.runner and self.command.agent:  # Reading GitHub may take minutes.
-            await self.runner.check_profile()
         rights = self.github.estimated_rights = EstimatedRights()
         repositories = RepositoryFinder(self.github)
         (home,) = await repositories.find_for_target(self.target)

@@ -7,6 +7,7 @@ import pytest
 
 from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import DAY, RepoName
+from bot.cli.standalone import agent_consent
 from bot.cli.standalone.usage import build_budget_without_bot, read_usage_today, save_usage_today
 from bot.features.agents.runs.turn import TurnCause
 from bot.lab.sandbox import acts
@@ -14,7 +15,7 @@ from bot.runner.agents.profile import AgentLaunchProfile
 from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS, ProfileAccount, ProfilePause
 from bot.state.feature_tables.bookings import Usage
 from bot.state.model import State
-from tests.cli.scan.hub import ANNA, API
+from tests.cli.scan.hub import ANNA, API, RITA
 
 NOW = 100 * DAY
 BY_AGENT = "matched by the agent `scribe`"
@@ -58,6 +59,32 @@ def test_planner_writes_only_with_consent(draft, words, consent, is_by_agent):
     output = draft(*words, ECOS_PLANNER="scribe", ECOS_PLANNER_DRAFTS=consent)
 
     assert (output.code, BY_AGENT in output.out) == (0, is_by_agent)
+
+
+@pytest.mark.slow
+@pytest.mark.guard
+@pytest.mark.parametrize(
+    ("token", "words", "answer", "starts"),
+    [
+        (RITA, ("--agent", "scribe"), None, False),
+        (RITA, ("--agent", "scribe"), False, False),
+        (RITA, ("--agent", "scribe"), True, True),
+        (RITA, (), True, False),
+        (ANNA, ("--agent", "scribe"), None, True),
+    ],
+    ids=["no terminal", "no", "yes", "only the planner", "may push"],
+)
+def test_agent_without_isolation_reads_a_strangers_plan_only_after_a_yes(
+    draft, tmp_path, monkeypatch, *, token, words, answer, starts
+):
+    monkeypatch.setattr("bot.runner.profiles.isolation.find_machine_obstacle", lambda _: "only Linux has it")
+    monkeypatch.setattr(agent_consent, "has_terminal", lambda: answer is not None)
+    monkeypatch.setattr("click.confirm", lambda *_, **__: answer)
+
+    output = draft(*words, GH_TOKEN=token, ECOS_BUBBLEWRAP="", ECOS_PLANNER="scribe", ECOS_PLANNER_DRAFTS="yes")
+
+    assert (tmp_path / "env").exists() is starts, output
+    assert ("`--agent " in output.err) is not starts
 
 
 @pytest.mark.slow

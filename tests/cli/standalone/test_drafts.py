@@ -87,7 +87,8 @@ def test_author_of_the_plan_is_an_insider_but_not_for_an_agent(run, hub, monkeyp
         """Take the profile for usable. The job would fail, since no agent is installed."""
 
     monkeypatch.setattr(StandaloneRunner, "check_profile", skip_check)
-    reply = run.json("docs", "--link-theory", "--agent", "kilo", "--issue", "octo/api#25", GH_TOKEN=RITA)
+    words = ("docs", "--link-theory", "--agent", "kilo", "--issue", "octo/api#25")
+    reply = run.json(*words, GH_TOKEN=RITA, ECOS_BUBBLEWRAP="no")
     assert reply["message"].startswith(standalone_command.OUTSIDER_PLAN)
     assert "approve" not in reply["message"] + reply["text"]
 
