@@ -138,6 +138,8 @@ class ItemWritten(Record):
     """Whether ecos edited lines of the text ``replaced``, and passes the result on as a text of the sender,
     who wrote ``replaced``.
     """
+    removed_label: str | None = None
+    """The label that the sender removed, as ``Marks`` has its digest."""
 
 
 @kind("item-deleted")

@@ -24,7 +24,7 @@ class RequestKind(StrEnum):
     START = "start"
     """They set the label for agents, or commented ``/ecos run``."""
     RESUME = "resume"
-    """They reopened it, or ended its stop."""
+    """They reopened it, ended its stop, or removed a label that put it on hold."""
     FEEDBACK = "feedback"
     ANSWER = "answer"
     SPLIT = "split"

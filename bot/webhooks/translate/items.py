@@ -6,7 +6,7 @@ from bot.record.inbound import Inbound, ItemChange, ItemDeleted, ItemTransferred
 from bot.record.snapshots import Marks
 from bot.record.text import Place
 from bot.text.section import strip_sections
-from bot.text.skills import hash_exact_label_name
+from bot.text.skills import hash_exact_label_name, hash_label_as_skill
 from bot.webhooks.translate.shapes import IssueEvent, ItemChanges, PullRequestEvent
 from bot.webhooks.translate.text_collector import TextCollector
 
@@ -23,6 +23,7 @@ def translate_issue_written(collector: TextCollector, event: IssueEvent, *, chan
         marks=_extract_marks(event.issue),
         assignee=event.assignee.login if event.assignee else None,
         label=_hash_added_label(event),
+        removed_label=hash_label_as_skill(event.label.name) if event.label and event.action == "unlabeled" else None,
     )
 
 

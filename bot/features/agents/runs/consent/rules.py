@@ -10,6 +10,7 @@ from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.decision_needs import DecisionNeeds
 from bot.orchestrator.inputs.reply_limit import decide_reply
 from bot.orchestrator.inputs.situation import Situation
+from bot.record.action import BLOCKED_LABEL
 from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import CommentWritten, Inbound, ItemChange, ItemWritten
 from bot.record.kind import Fact
@@ -23,6 +24,8 @@ from bot.state.feature_tables.consent import (
 )
 from bot.state.keys import make_item_key
 from bot.state.model import State
+from bot.state.repo_settings import get_hold_labels
+from bot.text.skills import hash_label_as_skill
 
 MAX_AGE_FOR_COMMENT = DAY
 """An older request gets no comment, so that an upgrade does not comment on every stale issue."""
@@ -31,7 +34,7 @@ _KINDS_FOUND_BY_RUNNERS = (RequestKind.FEEDBACK, RequestKind.PUSH, RequestKind.S
 
 
 def record_label_or_edit(inbound: Inbound, situation: Situation) -> Decision:
-    """Record who has set the label for agents, edited or reopened an item, or edited another person's comment."""
+    """Record who has set the label for agents, edited, reopened or released an item, or edited another's comment."""
     if not isinstance(inbound, (ItemWritten, CommentWritten)) or inbound.imported:
         return EMPTY_DECISION
     if inbound.source.sender.id == situation.own_user or inbound.item.id not in situation.known.items:
@@ -52,12 +55,23 @@ def _list_facts(written: ItemWritten | CommentWritten, situation: Situation) -> 
     elif written.change is ItemChange.EDITED:
         edited_at = move_to_end_of_second(item.updated_at)
         yield RequestNoted(item.id, WorkRequest(RequestKind.EDIT, sender, edited_at, item.id))
-    elif written.change is ItemChange.REOPENED:
+    elif written.change is ItemChange.REOPENED or _ends_hold(written, situation.known):
         yield RequestNoted(item.id, WorkRequest(RequestKind.RESUME, sender, item.updated_at, item.id))
     elif find_added_agent_label(written, situation.known):
         yield RequestNoted(item.id, WorkRequest(RequestKind.START, sender, item.updated_at, item.id))
         if sender.login and not sender.bot:
             yield ConsentGiven(item.id, sender, item.updated_at)
+
+
+def _ends_hold(written: ItemWritten, state: State) -> bool:
+    """Return whether the sender has removed a label with which people put an issue on hold."""
+    repository = written.source.repository
+    if written.removed_label is None or repository is None:
+        return False
+    of_ecos = state.written_aspects.get((written.item.id, BLOCKED_LABEL))
+    if of_ecos is not None and hash_label_as_skill(of_ecos.text or "") == written.removed_label:
+        return False  # It has only shown a dependency, which still counts.
+    return written.removed_label in map(hash_label_as_skill, get_hold_labels(state, repository))
 
 
 def decide_consent_call(inbound: Inbound, situation: Situation) -> Decision:

@@ -340,3 +340,18 @@ def test_dry_run_of_a_named_issue_shows_what_the_real_run_would_allow():
         return harness.run(harness.request(OPERATOR_GRANT, request, PREVIEW)).jobs
 
     assert (len(preview()), len(preview(issue=issue))) == (0, 1)
+
+
+@pytest.mark.parametrize("polls", [False, True])
+@pytest.mark.parametrize(
+    ("by", "label", "starts"), [("sam", "on hold", False), ("anna", "on hold", True), ("sam", "bug", True)]
+)
+def test_issue_waits_after_a_colleague_has_removed_its_hold_label(polls, by, label, starts):
+    harness = LaptopHarness(polls=polls)
+    issue = harness.open_issue("anna", labelled_by="anna")
+    harness.act_and_settle(acts.AddLabel, "anna", issue, label)
+    harness.act_and_settle(acts.RemoveLabel, by, issue, label)
+
+    assert (harness.start() == issue) is starts
+    harness.act_and_settle(acts.Comment, "anna", issue, "/ecos run")
+    assert harness.start() == issue
