@@ -153,7 +153,9 @@ async def check_words(calls: Calls, caller: Caller, params: types.CheckWords) ->
 
 async def refuse_unallowed_words(caller: Caller, item: IssueId, runners: Iterable[Runner]) -> None:
     """Raise UserMistake if the agent at work on ``item`` would read words that nobody has allowed. Raises Outage."""
-    attempt = AGENT_RUNS.of(caller.state)[item].attempts[-1]
+    if (run := AGENT_RUNS.of(caller.state).get(item)) is None:
+        return
+    attempt = run.attempts[-1]
     booking = find_booking(attempt.profile, attempt.token, caller.state)
     same_process = (runner for runner in runners if booking and runner.name == booking.runner)
     members = (member for runner in same_process for member in runner.chain)
