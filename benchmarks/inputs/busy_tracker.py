@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from random import Random
 
 from benchmarks.inputs.prose import Prose
+from benchmarks.inputs.searched_items import ZipfWriter
 from bot.basics.vocabulary import DAY, HOUR, Instant, IssueId, Permission, RepoName, Visibility
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.stories.ecosystem import Ecosystem, SeedComment, SeedItem, SeedOwner, SeedRepository, SeedUser
@@ -99,6 +100,7 @@ class _Writer:
         self.dice = Random(0)
         self._item_count = item_count
         self._prose = Prose(self.dice)
+        self._titles = ZipfWriter(self.dice)  # With the few words of the prose, each title would resemble each plan.
         self._last_numbers = dict.fromkeys(REPOSITORIES, 0)
         self._last_issue: Place | None = None
 
@@ -153,7 +155,7 @@ class _Writer:
         return SeedItem(
             number=self._last_numbers[repository] + 1,
             by=self._draw_person(),
-            title=self._prose.title(),
+            title=self._titles.write_title(),
             body=body,
             pull=False,
             opened=opened,
@@ -178,9 +180,9 @@ class _Writer:
             number = self._last_numbers[home] - int(self.dice.expovariate(1 / 20))
             if number > 0:
                 reference = f"#{number}" if home == repository else Place(home, number)
-                blocks.insert(self.dice.randint(0, len(blocks)), f"{self._prose.title()}, as in {reference}.")
+                blocks.insert(self.dice.randint(0, len(blocks)), f"{self._titles.write_title()}, as in {reference}.")
         return "\n\n".join(blocks)
 
     def _write_boxes(self, heading: str, count: int, *, is_ticked: bool) -> str:
-        boxes = (f"- [{' x'[is_ticked]}] {self._prose.title()}" for _ in range(count))
+        boxes = (f"- [{' x'[is_ticked]}] {self._titles.write_title()}" for _ in range(count))
         return "\n".join(("", "", f"## {heading}", *boxes))

@@ -57,7 +57,7 @@ class SearchedTexts:
 
 def generate_texts(item_count: int) -> SearchedTexts:
     """Generate the texts of a plan and of ``item_count`` items."""
-    writer = _Writer(Random(0))
+    writer = ZipfWriter(Random(0))
     passages = [
         writer.write_sentence(30, 60) if nth % 4 == 0 else writer.write_sentence(6, 20) for nth in range(PASSAGES)
     ]
@@ -65,7 +65,7 @@ def generate_texts(item_count: int) -> SearchedTexts:
     return SearchedTexts(writer.write_title(), passages, items)
 
 
-class _Writer:
+class ZipfWriter:
     """Writes Markdown with invented words, of which the nth is used 1/n as often as the first."""
 
     def __init__(self, dice: Random) -> None:
