@@ -10,8 +10,9 @@ from bot.log.history import HistoryReader
 from bot.log.port import TERM_STARTED
 from bot.orchestrator.runtime.recovery import recover_state
 from bot.record import codec
-from bot.record.action import make_action_id
+from bot.record.action import Action, make_action_id
 from bot.record.entry import CommittedEntry, Entry
+from bot.record.fact import Fact
 from bot.record.payload import Decided, DeliveryMissed, Payload, Received
 from bot.state.fold import evolve
 
@@ -49,7 +50,7 @@ def find_cause(subject: str, history: HistoryReader) -> str | None:
 def find_decisions_about_item(item: IssueId, history: HistoryReader) -> Iterator[tuple[str, Received | None, Decided]]:
     """Yield the decisions that have a fact or an action about ``item``, each with its cause and its inbound."""
     for decided in search_decisions(item, history):
-        if contains_item(decided.facts, item) or contains_item(decided.actions, item):
+        if any(contains_item(record, item) for record in (*decided.facts, *decided.actions)):
             yield decided.cause, _find_received_payload(decided.cause, history), decided
 
 
@@ -67,15 +68,20 @@ def search_decisions(value: IssueId | DraftId, history: HistoryReader) -> Iterat
             yield decided
 
 
-def contains_item(value: Any, item: IssueId) -> bool:
-    """Return whether ``item`` occurs anywhere in ``value``, including nested tuples and records."""
+def contains_item(record: Fact | Action, item: IssueId) -> bool:
+    """Return whether ``item`` occurs anywhere in ``record``, including nested tuples and records."""
+    # One decision of an import has hundreds of facts, and their bytes rule out most far sooner.
+    return codec.encode_document(item) in codec.to_bytes(record) and _occurs_in(record, item)
+
+
+def _occurs_in(value: Any, item: IssueId) -> bool:
     match value:
         case IssueId():
             return value == item
         case tuple():
-            return any(contains_item(element, item) for element in value)
+            return any(_occurs_in(element, item) for element in value)
         case _:
-            return any(contains_item(element, item) for element in get_field_values(value).values())
+            return any(_occurs_in(element, item) for element in get_field_values(value).values())
 
 
 def did_decision_take_effect(event: CauseEvent, cause_events: tuple[CauseEvent, ...], history: HistoryReader) -> bool:
