@@ -79,10 +79,13 @@ async def _measure(folder: Path, size: Size) -> Rows:
 
 async def _time_work(user: User) -> None:
     async with start_runner(user, "ecos run") as runner:
-        for in_comments in (False, True):
-            await Morning(user, runner, in_comments).play()
+        mornings = [Morning(user, runner, in_comments) for in_comments in (False, True)]
+        plans = [await morning.play() for morning in mornings]
         await user.type("ecos doctor", "doctor", variables=user.installation.build_app_environment())
         await user.comment("/ecos doctor", user.installation.subjects.plan, "/ecos doctor")
+        # These come last, since nothing waits for the work of a revert.
+        for morning, plan in zip(mornings, plans, strict=True):
+            await morning.revert(plan)
 
 
 async def _time_starts(user: User) -> None:

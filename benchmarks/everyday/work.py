@@ -35,7 +35,8 @@ class Morning:
     runner: Program
     in_comments: bool
 
-    async def play(self) -> None:
+    async def play(self) -> Place:
+        """Take a plan to its merge, with each command that a person may give on the way. Return the plan."""
         plan = await self.deliver_plan()
         pulls = self._list_newest_items(PLAN_SIZE, are_pulls=True)
         async with self._wait_for_events("ended"):
@@ -48,8 +49,10 @@ class Morning:
         await checks_awaited  # A person does not merge in the second of the last push.
         await self._give("merge", plan, *(() if self.in_comments else ("--yes",)), replies=False)
         await self._wait_until(lambda: all(self.user.installation.store.issues[pull.at].merged_at for pull in pulls))
-        async with self._wait_for_events("ended", PLAN_SIZE):
-            await self._give("revert", plan, "--yes")
+        return plan
+
+    async def revert(self, plan: Place) -> None:
+        await self._give("revert", plan, "--yes")
 
     async def deliver_plan(self) -> Place:
         """Split a new plan, and wait for its pull requests."""
