@@ -8,27 +8,16 @@ from bot.system.files import raise_open_file_limit
 from bot.system.garbage_collector import freeze_and_tune_collector
 from bot.system.lost_interrupts import repeat_lost_interrupts
 
-_EXIT_INTERRUPTED = 130
-"""The code of ``bot.cli.main``, which may not have loaded."""
-
 
 def main() -> int:
-    """Run the command line, and return its exit code. Ctrl-C ends it without a traceback, also while it loads."""
-    try:
-        with repeat_lost_interrupts():
-            return _load_and_run()
-    except KeyboardInterrupt:
-        return _EXIT_INTERRUPTED
-
-
-def _load_and_run() -> int:
-    """Tune the garbage collector, and run the command line. The lazy imports above are resolved here.
+    """Tune the garbage collector, run the command line, and return its exit code.
 
     With the collector's default thresholds, collecting garbage takes a fifth of the time that imports need.
     """
-    freeze_and_tune_collector()
-    raise_open_file_limit()
-    exit_code = run()
+    with repeat_lost_interrupts():  # It also covers the lazy imports above.
+        freeze_and_tune_collector()
+        raise_open_file_limit()
+        exit_code = run()
     gc.freeze()  # At its exit, Python would search all objects for garbage several times.
     return exit_code
 

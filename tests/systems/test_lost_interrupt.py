@@ -1,5 +1,6 @@
 """Ctrl-C ends a command also while it loads, and while Python runs a finalizer, which drops every exception."""
 
+import signal
 import subprocess
 import sys
 
@@ -29,7 +30,6 @@ raise SystemExit(entry.main())
 """
 INTERRUPTED_IMPORT = """
 import signal, sys
-from bot.__main__ import main
 
 class Interrupter:
     def find_spec(name, *_):
@@ -39,6 +39,8 @@ class Interrupter:
 
 signal.signal(signal.SIGINT, signal.default_int_handler)
 sys.meta_path.insert(0, Interrupter)
+from bot.__main__ import main
+sys.meta_path.sort(key=lambda finder: finder is not Interrupter)
 raise SystemExit(main())
 """
 
@@ -58,11 +60,12 @@ def test_other_error_of_a_finalizer_is_still_printed_and_ends_nothing():
     assert (ended.returncode, "ValueError: lost" in ended.stderr) == (0, True)
 
 
-@pytest.mark.skipif(sys.version_info < (3, 15), reason="without lazy imports, all is loaded before ecos begins")
-@pytest.mark.parametrize("module", ["bot.system.lost_interrupts", "bot.cli.main", "click", "bot.cli.lab.sandbox"])
+@pytest.mark.skipif(sys.version_info < (3, 15), reason="it interrupts lazy imports")
+@pytest.mark.parametrize("module", ["bot.system.lazy_imports", "bot.cli.main", "click", "bot.cli.lab.sandbox"])
 def test_ctrl_c_while_a_module_loads_ends_the_command_without_a_traceback(module):
     program = INTERRUPTED_IMPORT.format(module=module)
     ended = subprocess.run(
         [sys.executable, "-c", program, "sandbox", "-h"], capture_output=True, text=True, check=False
     )
-    assert (ended.returncode, ended.stderr.strip()) == (EXIT_INTERRUPTED, "")
+    assert ended.stderr.strip() == ""
+    assert ended.returncode in (EXIT_INTERRUPTED, -signal.SIGINT)  # A shell shows both as 130.
