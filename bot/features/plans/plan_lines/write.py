@@ -2,6 +2,7 @@
 
 from copy import replace
 
+from bot.basics.vocabulary import Duration, Instant
 from bot.features.plans.drafts.body_edits import find_earliest_body_write_time
 from bot.features.plans.plan_lines import diff
 from bot.features.plans.plan_lines.draft import compute_due_ticks
@@ -13,8 +14,11 @@ from bot.github.writes.reply import post_reply, settle_reply
 from bot.github.writes.retry_timing import classify_failure_with_quiet_period, postpone_if_too_soon
 from bot.github.writes.task import GivenUp, WritePerformed, WriteResult, WriteTask
 from bot.orchestrator.act.write_kind import LateWriteHarm, WriteKind, WritePriority, make_item_target
+from bot.orchestrator.runtime.context import WorkerContext
 from bot.orchestrator.say.audience import Audience
 from bot.text.section import hash_section_content
+
+_POLLING_CHECK_INTERVAL = Duration(1_000)
 
 
 async def write_edited_lines(task: WriteTask) -> WriteResult:
@@ -78,6 +82,14 @@ def _are_ticks_still_due(action: EditLines, audience: Audience) -> bool:
     return {*action.boxes} <= {*due_boxes}
 
 
+def _find_earliest_time(action: EditLines, context: WorkerContext) -> Instant:
+    """Return when ``action`` may be written. After a start or a sleep, ticks wait until polling has caught up."""
+    earliest_time = find_earliest_body_write_time(action, context)
+    if action.boxes and context.freshness.find_end_of_polling_wait():
+        return Instant(max(earliest_time, context.now + _POLLING_CHECK_INTERVAL))
+    return earliest_time
+
+
 WRITE = WriteKind(
     action=EditLines,
     target=make_item_target("body"),
@@ -87,5 +99,5 @@ WRITE = WriteKind(
     settle=settle_reply,
     describe=lambda action, log: f"edit lines in the description of {log.format_item(action.item)}",
     render=_attach_texts,
-    earliest_time=find_earliest_body_write_time,
+    earliest_time=_find_earliest_time,
 )

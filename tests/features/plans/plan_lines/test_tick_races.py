@@ -68,6 +68,9 @@ def test_tick_that_waits_is_not_written_until_reopened_work_is_done_again(polls:
     item = parse_issue_name(plan.first)
 
     plan.harness.act(acts.ReopenIssue("anna", item.repo, item.number))
+    if polls:
+        plan.harness.sleep(15 * MINUTE)
+        plan.harness.crash_and_restart()
     plan.harness.wait(15 * MINUTE)
     assert plan.now == plan.text
 
