@@ -142,7 +142,7 @@ def classify_heading(words: str) -> HeadingTopic:
     """
     heading = _LEADING_NUMBER.sub("", words[:MAX_LABEL_CHARS]).replace("'", "").replace("’", "")
     first_part = re.split(r"[:(—–]| - ", heading, maxsplit=1)[0]
-    for text in map(normalize_words, (first_part, heading)):
+    for text in map(normalize_words, dict.fromkeys((first_part, heading))):
         for topic, pattern in _TOPIC_PATTERNS:
             if pattern.search(text):
                 return topic

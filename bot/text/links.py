@@ -242,25 +242,28 @@ def _read_links_in_lines(
     lines: Sequence[VisibleLine], source: str, grammar: GrammarSettings
 ) -> Iterator[LinkStatement | UnresolvedDependency]:
     """Yield the links and the unresolved dependencies that ``lines`` state."""
-    label_tracker = ListLabelTracker(grammar)
+    label_tracker = ListLabelTracker(grammar, source)
     for is_table, adjacent_lines in groupby(lines, lambda line: line.block is BlockKind.CELL):
         parsed_lines = [tokenize_line_and_group_items(line, source, grammar) for line in adjacent_lines]
         if is_table:
-            yield from _read_links_in_tables(parsed_lines, source, grammar, label_tracker.get_current_label())
+            yield from _read_links_in_tables(parsed_lines, source, grammar, label_tracker.find_table_label())
             continue
         parsed_lines = join_wrapped_lines(parsed_lines, source, grammar)
         stack_statements = find_dependencies_in_pull_stacks(parsed_lines, source)
         entry_labels = dict(find_trailers_with_value_below_label(parsed_lines, source, grammar))
         for parsed_line in parsed_lines:
-            list_label = label_tracker.advance_to_line(parsed_line, source)
+            labels = find_line_trailers(parsed_line.line, parsed_line.groups, source, grammar)
+            if not labels and parsed_line.line.start in entry_labels:
+                labels = [entry_labels[parsed_line.line.start]]
+            if not parsed_line.groups and not labels:
+                label_tracker.skip_line(parsed_line)
+                continue
+            list_label = label_tracker.advance_to_line(parsed_line)
             if parsed_line.line.start in stack_statements:
                 for index, group in enumerate(parsed_line.groups):
                     stack_relation = None if index else stack_statements[parsed_line.line.start]
                     yield from _build_links_for_item_group(parsed_line.line, group, ItemGroupRelation(stack_relation))
             else:
-                labels = find_line_trailers(parsed_line.line, parsed_line.groups, source, grammar)
-                if not labels and parsed_line.line.start in entry_labels:
-                    labels = [entry_labels[parsed_line.line.start]]
                 yield from _read_links_in_one_line(parsed_line, labels, list_label, source, grammar)
 
 

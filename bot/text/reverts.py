@@ -16,7 +16,9 @@ MAX_REVERTED_PULLS = 50
 MAX_SENTENCE_CHARS = 300
 """How far before and after a mention its sentence is read."""
 
-_ANY_REVERT_WORD = compile_lazily(r"(?i)revert|reapply|annul|undo|rolls? ?back|backs? out")
+_REVERT_WORDS = (
+    "revert", "reapply", "annul", "undo", "rollback", "rollsback", "roll back", "rolls back", "back out", "backs out"
+)  # fmt: skip
 _BLANK_LINE = compile_lazily(r"\n\r?\n")
 _SENTENCE_END = compile_lazily(r"[.!;]\s|\x00")
 _OBJECT = r"""
@@ -84,7 +86,12 @@ def unwrap_revert_title(title: str) -> tuple[str, bool]:
 
 def may_speak_of_revert(title: str, description: str) -> bool:
     """Return whether :func:`find_reverted_pulls` may find anything. This quick check does not parse the Markdown."""
-    return bool(_ANY_REVERT_WORD.search(title) or _ANY_REVERT_WORD.search(description))
+    return _has_revert_word(title) or _has_revert_word(description)
+
+
+def _has_revert_word(text: str) -> bool:
+    # A pattern that ignores case is several times slower, and an import searches every description.
+    return any(map(text.casefold().__contains__, _REVERT_WORDS))
 
 
 def has_revert_title(title: str) -> bool:
@@ -113,12 +120,11 @@ def find_reverted_pulls(
         return ()
     if stated := (*_read_statements(description, grammar),) or (*_read_statements(own_title, grammar),):
         return tuple(dict.fromkeys(stated))[:MAX_REVERTED_PULLS]
-    if _NO_WHOLE_REVERT.search(description):
+    restoring = _RESTORING_TITLE_BY_GIT.match(title)
+    if not (restoring or has_revert_title(title)) or _NO_WHOLE_REVERT.search(description):
         return ()
-    if restoring := _RESTORING_TITLE_BY_GIT.match(title):
+    if restoring:
         return (ItemMention(None, None, int(restoring[1]), 0, 0),)
-    if not has_revert_title(title):
-        return ()
     by_git = _TITLE_BY_GIT.match(title)
     number = branch_number or (int(by_git[1] or by_git[2]) if by_git else 0)
     return (ItemMention(None, None, number, 0, 0),) if number else ()
@@ -127,12 +133,12 @@ def find_reverted_pulls(
 def _read_statements(source: str, grammar: GrammarSettings) -> Iterator[ItemMention]:
     """Yield the items of which a sentence of ``source`` says that they are reverted."""
     # Parsing is slow, and many templates of pull requests have "revert" in their list of the kinds of changes.
-    paragraphs = filter(_ANY_REVERT_WORD.search, _BLANK_LINE.split(source))
+    paragraphs = filter(_has_revert_word, _BLANK_LINE.split(source))
     has_link_definitions = "]:" in source
     if not (has_link_definitions or any(map(count_possible_mentions, paragraphs))):
         return
     for position, line in enumerate(parse_markdown(source).lines):
-        if _ANY_REVERT_WORD.search(line.text):
+        if _has_revert_word(line.text):
             yield from _read_line(line, source, grammar, is_first=position == 0 and line.depth == 0)
 
 

@@ -145,13 +145,12 @@ def _wrap_rule_to_record_matches(
     """Wrap an inline rule of markdown-it so that ``record`` is called with the start of each match."""
 
     def run_and_record(state: StateInline, silent: bool) -> bool:
-        collector: InlineMarkupCollector = state.env["notes"]
-        if silent or collector.quiet:
-            return rule(state, silent)
         start = state.pos
         if not rule(state, silent):
             return False
-        record(state, collector, start)
+        collector: InlineMarkupCollector = state.env["notes"]
+        if not (silent or collector.quiet):
+            record(state, collector, start)
         return True
 
     return run_and_record

@@ -3,15 +3,12 @@
 from collections.abc import Iterator, Sequence
 from itertools import accumulate
 
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import PIECE_PLACEHOLDERS, BlockKind, HyperlinkInLine, LinePiece, VisibleLine
 from bot.text.markdown.inline import InlineHyperlink, InlineKind, InlineSpan
 
-_PLACEHOLDER_REPLACEMENTS = dict.fromkeys(
-    map(
-        ord,
-        PIECE_PLACEHOLDERS[InlineKind.BREAK] + PIECE_PLACEHOLDERS[InlineKind.CODE] + PIECE_PLACEHOLDERS[InlineKind.TAG],
-    ),
-    "\ufffd",
+_PLACEHOLDER = compile_lazily(
+    f"[{PIECE_PLACEHOLDERS[InlineKind.BREAK]}{PIECE_PLACEHOLDERS[InlineKind.CODE]}{PIECE_PLACEHOLDERS[InlineKind.TAG]}]"
 )
 
 
@@ -98,7 +95,7 @@ def _build_line_piece(content: str, span: InlineSpan, line_bounds: tuple[int, in
     """Build the piece for the part of ``span`` that lies within ``line_bounds``."""
     start = max(span.start, line_bounds[0])
     end = min(span.end, line_bounds[1])
-    text = PIECE_PLACEHOLDERS.get(span.kind) or content[start:end].translate(_PLACEHOLDER_REPLACEMENTS)
+    text = PIECE_PLACEHOLDERS.get(span.kind) or _PLACEHOLDER.sub("\ufffd", content[start:end])
     return LinePiece(span.kind, start + source_shift, end + source_shift, text)
 
 

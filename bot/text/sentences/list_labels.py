@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterable, Iterator
 from copy import replace
 
-from msgspec import Struct
+from msgspec import Struct, field
 
 from bot.basics.record import Record
 from bot.basics.vocabulary import Relation
@@ -66,6 +66,10 @@ class ListLabelTracker(Struct):
     """Tracks the label that applies to the current line. The lines of a text are passed in one after the other."""
 
     grammar: GrammarSettings
+    source: str
+    _skipped_headings: list[LineWithItemGroups] = field(default_factory=list)
+    _skipped_body_lines: list[LineWithItemGroups] = field(default_factory=list)
+    """The skipped lines after the last heading. Those before it cannot matter any more."""
     _heading_label: ListLabelMeaning | None = None
     _lead_in: tuple[int, ListLabelMeaning | None] | None = None
     """The depth of the line that introduces the current list, and what that line states."""
@@ -78,11 +82,34 @@ class ListLabelTracker(Struct):
     _pending_blocker_label: ListLabelMeaning | None = None
     """A label such as "Blocked by" whose list has not begun yet."""
 
-    def advance_to_line(self, parsed_line: LineWithItemGroups, source: str) -> ListLabelMeaning | None:
+    def skip_line(self, parsed_line: LineWithItemGroups) -> None:
+        """Move on to a line that needs no label. It is read only if the label of a later line depends on it."""
+        if parsed_line.line.block is BlockKind.HEADING:
+            self._skipped_headings.append(parsed_line)
+            self._skipped_body_lines.clear()
+        else:
+            self._skipped_body_lines.append(parsed_line)
+
+    def advance_to_line(self, parsed_line: LineWithItemGroups) -> ListLabelMeaning | None:
         """Move on to the next line, and return the label that applies to its items, or None."""
+        self._read_skipped_lines()
+        return self._read_line(parsed_line)
+
+    def find_table_label(self) -> ListLabelMeaning | None:
+        """Return the label that applies to a table at this point."""
+        self._read_skipped_lines()
+        return self._get_current_label()
+
+    def _read_skipped_lines(self) -> None:
+        for parsed_line in (*self._skipped_headings, *self._skipped_body_lines):
+            self._read_line(parsed_line)
+        self._skipped_headings.clear()
+        self._skipped_body_lines.clear()
+
+    def _read_line(self, parsed_line: LineWithItemGroups) -> ListLabelMeaning | None:
         line = parsed_line.line
         if line.block is BlockKind.HEADING:
-            self._enter_heading(line, source, has_items=bool(parsed_line.groups))
+            self._enter_heading(line, has_items=bool(parsed_line.groups))
             return None
         is_nested = self._item_entry_depth is not None and line.depth > self._item_entry_depth
         if not is_nested:
@@ -91,16 +118,16 @@ class ListLabelTracker(Struct):
                 if line.depth and parsed_line.starts_with_item and parsed_line.has_real_item_mention
                 else None
             )
-        list_label = self._advance_to_body_line(parsed_line, source)
+        list_label = self._advance_to_body_line(parsed_line)
         if is_nested and list_label is None:
             list_label = ListLabelMeaning(None)
-        if list_label is None or list_label.word or _is_in_list(line, source):
+        if list_label is None or list_label.word or _is_in_list(line, self.source):
             return list_label
         return None
 
-    def _enter_heading(self, heading: VisibleLine, source: str, *, has_items: bool) -> None:
+    def _enter_heading(self, heading: VisibleLine, *, has_items: bool) -> None:
         """Begin the section below ``heading``, and record what the heading states for the items in it."""
-        level = source.count("#", find_line_bounds(source, heading.start)[0], heading.start)
+        level = self.source.count("#", find_line_bounds(self.source, heading.start)[0], heading.start)
         list_label = None if has_items else _parse_list_label(heading, self.grammar)
         if list_label is not None and list_label.word == MEANS_DEPENDS_ON:
             self._dependency_heading = (level, list_label)
@@ -113,16 +140,15 @@ class ListLabelTracker(Struct):
         self._item_entry_depth = None
         self._pending_blocker_label = list_label if _is_blocker_label(list_label) else None
 
-    def _advance_to_body_line(self, parsed_line: LineWithItemGroups, source: str) -> ListLabelMeaning | None:
+    def _advance_to_body_line(self, parsed_line: LineWithItemGroups) -> ListLabelMeaning | None:
         """Update the labels for a line that is not a heading. If the line has items, return the label that
         applies to them.
         """
         line = parsed_line.line
         if not line.text.strip(" \x02"):
             return None
-        is_adjacent = source[max(0, self._previous_end) : line.start] in ("\n", "\r\n") or _INFORMAL_LIST_MARKER.match(
-            line.text
-        )
+        gap = self.source[max(0, self._previous_end) : line.start]
+        is_adjacent = gap in ("\n", "\r\n") or _INFORMAL_LIST_MARKER.match(line.text)
         continues_list = is_adjacent or (
             self._previous_depth == line.depth and self._continues_dependency_list(parsed_line)
         )
@@ -133,7 +159,7 @@ class ListLabelTracker(Struct):
         if parsed_line.groups:
             if line.depth or parsed_line.starts_with_item or self._pending_blocker_label is not self._heading_label:
                 self._pending_blocker_label = None
-            return self.get_current_label()
+            return self._get_current_label()
         list_label = self._read_line_that_introduces_list(line)
         if list_label is not None:
             self._lead_in = (line.depth, list_label)
@@ -161,16 +187,14 @@ class ListLabelTracker(Struct):
         """Return whether a paragraph is one more value of ``Depends on:``, because it begins with items and
         is not a sentence.
         """
-        list_label = self.get_current_label()
+        list_label = self._get_current_label()
         if list_label is None or list_label.word != MEANS_DEPENDS_ON or not parsed_line.starts_with_item:
             return False
         end = parsed_line.groups[0].end
         return not parsed_line.line.text[end : end + 9].lstrip(" ,'’")[:1].isalpha()
 
-    def get_current_label(self) -> ListLabelMeaning | None:
-        """Return the label that applies at this point, for example to a table: that of the introducing line,
-        or else the heading's.
-        """
+    def _get_current_label(self) -> ListLabelMeaning | None:
+        """Return the label of the introducing line, or else the heading's."""
         return self._lead_in[1] if self._lead_in is not None else self._heading_label
 
 

@@ -9,7 +9,8 @@ from enum import IntEnum
 
 from bot.basics.record import Record
 from bot.text.lazy_pattern import compile_lazily
-from bot.text.markdown.document import VisibleLine
+from bot.text.markdown.document import PIECE_PLACEHOLDERS, VisibleLine
+from bot.text.markdown.inline import InlineKind
 from bot.text.mentions import (
     ITEM_KIND_PATTERN,
     TRAILING_PUNCTUATION,
@@ -68,8 +69,8 @@ _REFERENCE_SHAPES = compile_lazily(
     """,
     re.VERBOSE,
 )
-_REFERENCE_SHAPE_HINT = compile_lazily(r"[#\x01]|![0-9]|-[1-9]|://|www\.")
-"""A quick test whether a search with ``_REFERENCE_SHAPES`` is worthwhile."""
+_REFERENCE_SHAPE_HINT = compile_lazily(r"#|![0-9]|-[1-9]|://|www\.")
+"""Matches a short part that every reference has, and every word or inline code that is shaped like one."""
 _NAME_AND_NUMBER = compile_lazily(
     rf"(?<![\w./#-])(?P<name>{_NAME})(?:/| (?:{ITEM_KIND_PATTERN} )?(?:n[°o]\.? ?)?)"
     r"(?P<number>[1-9][0-9]{0,9})(?![\w%]|[.,-][0-9])"
@@ -128,17 +129,26 @@ def merge_mentions_with_lookalikes(
         _make_lookalike_if_after_unknown_repository(line, sighting, grammar) for sighting in mentions
     ]
     text = _mask_recognized_references(line.text, members)
-    if not line.anchors and not _REFERENCE_SHAPE_HINT.search(text) and not _NUMBER_HINT.search(text):
+    may_have_shapes = _REFERENCE_SHAPE_HINT.search(text) or _may_have_reference_in_code(line, source)
+    if not line.anchors and not may_have_shapes and not _NUMBER_HINT.search(text):
         return members
     linked = [*_find_lookalikes_in_hyperlinks(line, text)] if line.anchors else []
     text = _mask_recognized_references(text, linked)
-    shaped = [*_find_bare_urls_and_reference_shaped_words(line, text, source, grammar)]
+    shaped = [*_find_bare_urls_and_reference_shaped_words(line, text, source, grammar)] if may_have_shapes else []
     members += (
         *linked,
         *shaped,
         *_find_references_missing_hash_sign(line, _mask_recognized_references(text, shaped), grammar),
     )
     return sorted(members, key=lambda member: member.begin) if len(members) > len(mentions) else members
+
+
+def _may_have_reference_in_code(line: VisibleLine, source: str) -> bool:
+    return PIECE_PLACEHOLDERS[InlineKind.CODE] in line.text and any(
+        _REFERENCE_SHAPE_HINT.search(source, piece.start, piece.end)
+        for piece in line.pieces
+        if piece.kind is InlineKind.CODE
+    )
 
 
 def _mask_recognized_references(text: str, members: Sequence[MentionInLine | ReferenceLookalike]) -> str:
@@ -202,8 +212,6 @@ def _find_bare_urls_and_reference_shaped_words(
     """Yield a lookalike for each bare URL in ``text``, and for each word or inline code that is shaped like a
     reference.
     """
-    if not _REFERENCE_SHAPE_HINT.search(text):
-        return
     for match in _REFERENCE_SHAPES.finditer(text):
         begin, end = match.span()
         if match["url"]:
@@ -214,6 +222,8 @@ def _find_bare_urls_and_reference_shaped_words(
             )
         elif match["code"]:
             code = line.read_inline_code(begin, source) + match["code"][1:]
+            if not _REFERENCE_SHAPE_HINT.search(code):
+                continue
             if parse_single_item_reference(code, 0, grammar):
                 yield ReferenceLookalike(begin, end, line.to_source_span(begin, end), code)
             elif len(code) < 300 and _resembles_item_reference(_REFERENCE_SHAPES.fullmatch(code), grammar):

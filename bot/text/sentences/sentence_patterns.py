@@ -248,6 +248,7 @@ _OWN_ITEM_WORDS = OWN_ITEM_WORDS - {"it", "us", "i", "we"}
 
 _COMPILED_RULES_BEFORE = [(compile_lazily(pattern), word) for pattern, word in _RULES_BEFORE_ITEMS]
 _COMPILED_RULES_AFTER = [(compile_lazily(pattern), word) for pattern, word in _RULES_AFTER_ITEMS]
+_COMPILED_LIST_INTRO_RULES = [(compile_lazily(pattern), word) for pattern, word in _LIST_INTRO_RULES]
 _COMPILED_RULES_AROUND = [
     (compile_lazily(before), compile_lazily(after), word, sure) for before, after, word, sure in _RULES_AROUND_ITEMS
 ]
@@ -290,7 +291,7 @@ def match_relation_in_list_introduction(words: Sequence[str]) -> DirectedRelatio
     can tag``, or None.
     """
     text = " ".join(words)
-    return next((word for pattern, word in _LIST_INTRO_RULES if re.search(pattern, text)), None)
+    return next((word for pattern, word in _COMPILED_LIST_INTRO_RULES if pattern.search(text)), None)
 
 
 def says_relation_ended(after: Sequence[str]) -> bool:

@@ -56,7 +56,7 @@ def find_dependencies_in_pull_stacks(lines: Sequence[LineWithItemGroups], source
 
 def _parse_stack_list(entries: Sequence[LineWithItemGroups], source: str) -> Iterator[tuple[int, StatedRelation]]:
     """Yield the line offset and the relation for each entry of one list, or nothing if the list is not a stack."""
-    if len(entries) > MAX_STACK_ENTRIES:
+    if len(entries) > MAX_STACK_ENTRIES or not any(entry.groups for entry in entries):
         return
     marked = [index for index, entry in enumerate(entries) if _CURRENT_ENTRY_MARK.search(entry.line.text)]
     if len(marked) != 1 or (sequence := _detect_stack_sequence(entries, source)) is None:

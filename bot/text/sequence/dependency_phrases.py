@@ -113,6 +113,8 @@ def _is_dotted_task_number(name: re.Match[str]) -> bool:
 
 def _list_clauses_except_questions_and_permissions(passage: LineOrCellPassage) -> Iterator[str]:
     """Yield the clauses of ``passage``, except questions and those that only permit an order ("may start before")."""
+    if not may_state_dependency(passage.text):
+        return
     for sentence in _split_clauses(_NOT_UNTIL.sub(r"\g<work> after", passage.text)):
         if not (sentence.endswith("?") or _OPTIONAL_SEQUENCE.search(sentence)):
             yield sentence

@@ -116,9 +116,10 @@ def _is_legend_that_reverses_arrows(passage: LineOrCellPassage) -> bool:
     """Return whether ``passage`` is a legend which says that the arrows point from the later work to the
     earlier work.
     """
+    if not _REVERSING_LEGEND.search(passage.text):
+        return False
     # "A → B means B depends on A" is the usual direction.
-    is_usual = re.search(r"[→>] ?(\w+)\W+(?:means |signifie )?\1\b", passage.text)
-    return bool(_REVERSING_LEGEND.search(passage.text)) and not is_usual
+    return not re.search(r"[→>] ?(\w+)\W+(?:means |signifie )?\1\b", passage.text)
 
 
 def _read_sequence_from_arrows_and_diagrams(
@@ -126,6 +127,8 @@ def _read_sequence_from_arrows_and_diagrams(
 ) -> Iterator[PrecedenceConstraint]:
     """Yield the orderings that arrows state in the passages and in the code blocks of the text."""
     for passage in sections.passages:
+        if not ARROW_OR_THEN.search(passage.text):
+            continue
         about_sequence = _is_passage_about_work_sequence(passage)
         if about_sequence and ARROW.search(passage.text):
             counts_from_zero = re.search(r"(?<![\w.])0\b", passage.text)

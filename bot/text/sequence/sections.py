@@ -147,7 +147,9 @@ class SectionTree:
 
     def _read_normalized_text(self, line: VisibleLine) -> str:
         """Return the words of ``line`` with its code, without accents, and with each item as ``owner/repo#1``."""
-        letters = ["row " if letter == "№" else letter for letter in line.text[:MAX_PASSAGE_CHARS]]
+        letters = list(line.text[:MAX_PASSAGE_CHARS])
+        if "№" in line.text:
+            letters = ["row " if letter == "№" else letter for letter in letters]
         for piece, position in zip(line.pieces, line.begins, strict=True):
             if piece.kind in (InlineKind.CODE, InlineKind.BREAK, InlineKind.TAG) and position < MAX_PASSAGE_CHARS:
                 letters[position] = render_piece_as_plain_text(piece, self._source)

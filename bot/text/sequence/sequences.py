@@ -4,6 +4,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 
+from bot.text.lazy_pattern import compile_lazily
 from bot.text.sequence.arrows import ARROW, ARROW_OR_THEN
 from bot.text.sequence.dependency_phrases import SENTENCE_END, compile_line_wrapped_regex, may_state_dependency
 from bot.text.sequence.names import (
@@ -38,6 +39,8 @@ _SEQUENCE_TITLE = compile_line_wrapped_regex(
     (?:order|ordering|sequence|sequencing|ordre)
     (?: (?:of |de |d['’])(?!prio)\w+| recommande| suggere| conseille| propose)?\W*"""
 )
+_ORDER_WORD = compile_lazily(r"order|ordre|sequen|after|apres|prev|preced|next|before|suivant")
+"""A quick test: each match of ``_IN_SEQUENCE``, ``_AFTER_PREVIOUS`` and ``_SEQUENCE_TITLE`` has one of these."""
 _NEGATION = compile_line_wrapped_regex(r"\b(?:not|no|any|ne|pas|non)\b|n['’]t\b")
 _WITHIN = compile_line_wrapped_regex(r"\b(?:within|inside|in each|dans chaque)\b")
 _PARALLEL = compile_line_wrapped_regex(r"parallel|independ|any ?time")
@@ -89,6 +92,8 @@ class StepSequenceReader:
     def _read_comma_separated_sequence(self, passage: LineOrCellPassage) -> list[SequenceNodes]:
         """Read the steps of a line such as "Order: #3, #2". They need not follow the order of the list."""
         label, _, enumeration = passage.text.partition(":")
+        if not enumeration:
+            return []
         is_sequence = _SEQUENCE_TITLE.fullmatch(label) or _IN_SEQUENCE.search(label)
         if not is_sequence or _NEGATION.search(passage.text) or passage.section.entry is not None:
             return []
@@ -113,7 +118,7 @@ class StepSequenceReader:
         section = passage.section
         if passage.is_title and section in self._previous_sibling and _says_it_follows_previous_section(passage):
             return self._previous_sibling[section], section
-        if section.entry is not None or ARROW.search(passage.text):
+        if section.entry is not None or not _ORDER_WORD.search(passage.text.casefold()) or ARROW.search(passage.text):
             return ()
         if ARROW_OR_THEN.search(passage.text) and len(self._names.find_work_name_groups(passage.text)) > 1:
             return ()  # "In this order: #3, then #2" is not about the order of the list.
