@@ -85,7 +85,8 @@ class PlanReader:
         for repo, entries in self._entries_by_repo.items():
             await PullImporter(entries).run()
             await scanner.record_scan_end(entries, Instant(0), (issue.number for issue in plans if issue.repo == repo))
-        await log_part_matches_of_all_plans(scanner.context)
+        if plans:
+            await log_part_matches_of_all_plans(scanner.context)
         return plans
 
     async def _fetch_plan(self, ref: IssueRef) -> IssueId:

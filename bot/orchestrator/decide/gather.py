@@ -25,6 +25,7 @@ from bot.orchestrator.inputs.decision_needs import ask_github as _ask
 from bot.orchestrator.inputs.incoming_text import get_repository_and_installation, is_from_removed_source, is_imported
 from bot.orchestrator.inputs.pull_clues import read_pull_clues
 from bot.orchestrator.inputs.situation import ParsedText, ParsedTexts, build_text_request, find_text_update
+from bot.orchestrator.inputs.text_parsing import parse_texts
 from bot.record.detail import Details, FeatureDetail
 from bot.record.inbound import Inbound, InstallationChange, InstallationChanged
 from bot.record.observed import (
@@ -104,7 +105,7 @@ async def gather_inputs(
     app = dependencies.app or await _fetch_app_identity(asking, inbound, dependencies)
     state = dependencies.state()
     text_request = build_text_request(inbound, state, app)
-    parsed_texts = await asking.read_texts(text_request) if text_request.texts else ParsedTexts({}, {}, text_request)
+    parsed_texts = await asking.read_texts(text_request) if text_request.texts else parse_texts(text_request, {})
     inputs = LookupInputs(parsed_texts.contents, dependencies.salt, targets, dependencies.fetches)
     lookups = GitHubLookups(inbound, state, app, inputs)
     if is_from_removed_source(inbound, state):
@@ -113,7 +114,7 @@ async def gather_inputs(
     read_texts = [*filter(None, (find_text_update(incoming, parsed_texts) for incoming in text_request.spoken))]
     for read_text in read_texts:
         lookups.add_text_lookups(read_text)
-    for clues in read_pull_clues(inbound, state, parsed_texts.contents, text_request.grammar):
+    for clues in read_pull_clues(inbound, state, parsed_texts.contents, parsed_texts.pull_parser):
         lookups.add_pull_lookups(clues)
     repository, installation = get_repository_and_installation(inbound, state)
     if lookups.may_need_calls():

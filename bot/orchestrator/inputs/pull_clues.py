@@ -5,6 +5,8 @@ All functions are pure.
 
 from collections.abc import Iterator, Mapping
 
+from msgspec import Struct, field
+
 from bot.basics.record import Record
 from bot.basics.vocabulary import ItemKind, ItemState, TextId
 from bot.orchestrator.inputs import name_lookup
@@ -49,6 +51,25 @@ class PullClues(Record):
     """What it says that it reverts, or None if the state has just that."""
 
 
+class PullTextParser(Struct):
+    """Parses the texts of the pull requests of one decision once, although gathering and the rules both ask."""
+
+    grammar: GrammarSettings
+    _issues_by_title: dict[str, tuple[ItemMention, ...]] = field(default_factory=dict)
+    _reverted_pulls: dict[tuple[str, str, int], tuple[ItemMention, ...]] = field(default_factory=dict)
+
+    def find_issues_in_title(self, title: str) -> tuple[ItemMention, ...]:
+        if title not in self._issues_by_title:
+            self._issues_by_title[title] = find_issues_in_title(title, self.grammar)
+        return self._issues_by_title[title]
+
+    def find_reverted_pulls(self, title: str, description: str, branch_number: int) -> tuple[ItemMention, ...]:
+        key = (title, description, branch_number)
+        if key not in self._reverted_pulls:
+            self._reverted_pulls[key] = find_reverted_pulls(title, description, branch_number, self.grammar)
+        return self._reverted_pulls[key]
+
+
 def list_pull_texts(inbound: Inbound, state: State) -> Iterator[TextId | None]:
     """Yield the ids of the titles and descriptions of pull requests that :func:`read_pull_clues` needs."""
     for pull, _ in _list_pulls(inbound, state):
@@ -57,7 +78,7 @@ def list_pull_texts(inbound: Inbound, state: State) -> Iterator[TextId | None]:
 
 
 def read_pull_clues(
-    inbound: Inbound, state: State, contents: Mapping[TextId, str], grammar: GrammarSettings
+    inbound: Inbound, state: State, contents: Mapping[TextId, str], parser: PullTextParser
 ) -> Iterator[PullClues]:
     """Yield the issues that the title and branch of each pull request in ``inbound`` point to.
 
@@ -66,8 +87,8 @@ def read_pull_clues(
     for pull, branches in _list_pulls(inbound, state):
         if _may_change_clues(inbound, state, contents):
             titles = (title for title in _get_new_and_known_title(pull, state) if title in contents)
-            claims = {title: find_issues_in_title(contents[title], grammar) for title in titles}
-            stated = read_stated_revert(pull, branches, state, contents, grammar)
+            claims = {title: parser.find_issues_in_title(contents[title]) for title in titles}
+            stated = read_stated_revert(pull, branches, state, contents, parser)
             revert = _build_revert_clue(stated, pull, inbound, state, contents) if stated else None
             yield PullClues(pull, claims, _find_branch_number(pull, branches, state), revert)
 
@@ -77,7 +98,7 @@ def read_stated_revert(
     branches: Branches | None,
     state: State,
     contents: Mapping[TextId, str],
-    grammar: GrammarSettings,
+    parser: PullTextParser,
 ) -> StatedRevert | None:
     """Return what ``pull`` says that it reverts, or None if that is stored already, or its texts are erased."""
     if pull.title not in contents or (pull.body and pull.body not in contents):
@@ -87,7 +108,7 @@ def read_stated_revert(
     description = contents[pull.body] if pull.body else ""
     repository = state.repositories.get(pull.id.repo)
     numbers = set()
-    for mention in find_reverted_pulls(contents[pull.title], description, branch_number, grammar):
+    for mention in parser.find_reverted_pulls(contents[pull.title], description, branch_number):
         found = name_lookup.look_up_mention(mention, repository.snapshot, state) if repository else None
         is_own_repository = mention.repo is None or (found is not None and found[1].repo == pull.id.repo)
         if is_own_repository and mention.number < pull.id.number:

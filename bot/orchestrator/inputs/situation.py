@@ -20,7 +20,7 @@ from bot.orchestrator.inputs.incoming_text import (
     list_incoming_texts,
 )
 from bot.orchestrator.inputs.name_lookup import get_thread_grammar
-from bot.orchestrator.inputs.pull_clues import PullClues, list_pull_texts, read_pull_clues
+from bot.orchestrator.inputs.pull_clues import PullClues, PullTextParser, list_pull_texts, read_pull_clues
 from bot.record.action import Restore
 from bot.record.fact import Fact
 from bot.record.inbound import Inbound
@@ -91,10 +91,10 @@ class TextRequest(Record):
     pulls: tuple[TextId, ...] = ()
     """The descriptions of pull requests, in which even a bot can state dependencies and closed issues."""
 
-    def is_equivalent_to(self, other: TextRequest | None) -> bool:
+    def is_equivalent_to(self, other: TextRequest) -> bool:
         """Return whether both requests ask for the same texts, and have them parsed in the same way."""
         own_values = (self.texts, self.parse, self.grammar, self.plans)
-        return other is not None and own_values == (other.texts, other.parse, other.grammar, other.plans)
+        return own_values == (other.texts, other.parse, other.grammar, other.plans)
 
 
 class ParsedTexts(Record):
@@ -104,8 +104,9 @@ class ParsedTexts(Record):
     """The content of each requested text. Erased texts are missing."""
     results: Mapping[TextId, ParsedText]
     """The result for each text that was parsed. Erased texts have none."""
-    text_request: TextRequest | None = None
+    text_request: TextRequest
     """The request that these texts answer."""
+    pull_parser: PullTextParser
 
 
 class TextUpdate(Record):
@@ -237,7 +238,7 @@ def build_situation(
 
     If the state may have changed, use :func:`build_situation_if_current`.
     """
-    arriving = parsed_texts.text_request.spoken if parsed_texts.text_request else ()
+    arriving = parsed_texts.text_request.spoken
     updates = []
     equal_texts = _map_if_equal(*_get_titles_to_compare(inbound, state), parsed_texts.contents)
     for incoming in arriving:
@@ -246,11 +247,7 @@ def build_situation(
         if (update := find_text_update(incoming, parsed_texts, observed)) is not None:
             updates.append(update)
     restores = edit_conflict.find_lost_edits(inbound, state, observed.app.user, parsed_texts.contents)
-    pulls = (
-        read_pull_clues(inbound, state, parsed_texts.contents, parsed_texts.text_request.grammar)
-        if parsed_texts.text_request
-        else ()
-    )
+    pulls = read_pull_clues(inbound, state, parsed_texts.contents, parsed_texts.pull_parser)
     return Situation(
         cause=cause,
         observed=observed,

@@ -9,6 +9,7 @@ from collections.abc import Callable, Mapping
 
 from bot.basics.vocabulary import TextId
 from bot.commands.parser import parse_commands
+from bot.orchestrator.inputs.pull_clues import PullTextParser
 from bot.orchestrator.inputs.situation import EMPTY_PARSED_TEXT, ParsedText, ParsedTexts, TextRequest
 from bot.text.entries import PlanOutline
 from bot.text.links import read_links
@@ -44,7 +45,7 @@ def parse_texts(request: TextRequest, contents: Mapping[TextId, str]) -> ParsedT
         content = blank_out_details(contents[text]) if is_by_bot and pull else contents[text]
         parsed = parse_content(content, request.grammar, plan=text in request.plans, description=text in request.bodies)
         results[text] = _restrict_bot_text(parsed, pull=pull) if is_by_bot else parsed
-    return ParsedTexts(contents, results, request)
+    return ParsedTexts(contents, results, request, PullTextParser(request.grammar))
 
 
 def blank_out_details(description: str) -> str:

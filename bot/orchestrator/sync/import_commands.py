@@ -62,9 +62,9 @@ def _has_unanswered_commands(
 ) -> bool:
     """Return whether the text has commands, and was written while ecos served its repository but got no webhooks."""
     state = repo_import.state
-    first_entry = repo_import.context.history.get_entry(Index(1))
     if repo_import.changed is None or repo_import.is_scan or repo_import.repo in SCANS.of(state):
         return False
+    first_entry = repo_import.context.history.get_entry(Index(1))
     if state.app is None or first_entry is None or fetched.author.bot:
         return False
     if fetched.created_at < max(repo_import.changed, first_entry.entry.recorded_at):

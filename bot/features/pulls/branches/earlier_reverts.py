@@ -3,7 +3,7 @@
 from bot.basics.vocabulary import IssueId, ItemKind
 from bot.features.pulls.branches.reverts import EarlierRevertRead
 from bot.orchestrator.inputs.name_lookup import get_thread_grammar
-from bot.orchestrator.inputs.pull_clues import read_stated_revert
+from bot.orchestrator.inputs.pull_clues import PullTextParser, read_stated_revert
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.orchestrator.sync.log_upgrade import is_log_older_than_rules
 from bot.record.inbound import ItemRefreshSweepDue
@@ -42,4 +42,4 @@ class EarlierReverts(FeatureWorker):
         texts = filter(None, (snapshot.title, snapshot.body))
         contents = {text: words for text in texts if (words := self._context.words(text)) is not None}
         grammar = get_thread_grammar(state, state.app, state.repositories[pull.repo].snapshot)
-        return read_stated_revert(snapshot, None, state, contents, grammar)
+        return read_stated_revert(snapshot, None, state, contents, PullTextParser(grammar))
