@@ -13,7 +13,7 @@ from bot.github.writes.task import EarlierAttempts, WriteTask
 from bot.orchestrator.act.earlier_comments import accept_earlier_words
 from bot.orchestrator.act.write_kind import LateWriteHarm, WritePriority
 from bot.orchestrator.act.write_table import get_write_kind
-from bot.orchestrator.runtime.context import WorkerContext
+from bot.orchestrator.runtime.context import WorkerContext, has_many_links
 from bot.orchestrator.runtime.recovery import find_time_if_before_term, get_entry_time
 from bot.orchestrator.say.audience import Audience
 from bot.record.action import Action, ActionId, DesiredStateAction, RefreshItemAspect, Reply
@@ -113,6 +113,8 @@ async def render_task(task: WriteTask, context: WorkerContext, inputs: Mapping[M
         return _render_for_audience(task, audience)
     shown_state = context.earlier_comments.get(task.action)
     if not context.is_slow_to_render(item):
+        if has_many_links(item, state):
+            context.rendered_at[task.action] = context.now
         return _render_for_audience(task, audience, shown_state)
     rendered = await context.render_in_thread(
         lambda words: _render_for_audience(task, replace(audience, words=words), shown_state)

@@ -57,6 +57,9 @@ MAX_INLINE_PARSE_CHARS = 2_000
 MANY_LINKS = 2_000
 """The number of links from which rendering a master issue's roll-up or draft may take a tenth of a second."""
 
+MANY_LINKS_OF_ITEM = 100
+"""An item with more links is not read again for each event of a burst, since each reading visits all of them."""
+
 APPEND_RETRY_SECONDS = 0.05
 """The seconds to wait before proposing an entry again when the log is full or has no leader."""
 
@@ -70,6 +73,10 @@ MIN_ABSENCE = Duration(60_000)
 """The shortest absence (a stop, a sleep or an outage) that is recorded. A shorter one changes nothing."""
 MAX_REMEMBERED_ABSENCES = 100
 """The number of absences that are kept in memory. An absence that matters is in the log soon after it has ended."""
+
+
+def has_many_links(item: IssueId, state: State) -> bool:
+    return len(state.links_of.get(item, ())) > MANY_LINKS_OF_ITEM
 
 
 async def run_in_thread[Result](work: Callable[[], Result]) -> Result:

@@ -14,7 +14,7 @@ from bot.basics.record import Record
 from bot.basics.registry import Registry
 from bot.basics.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.runtime.context import WorkerContext
+from bot.orchestrator.runtime.context import WorkerContext, has_many_links
 from bot.orchestrator.runtime.failures import park_failed_work
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.feature_worker import FeatureWorker
@@ -38,9 +38,15 @@ from bot.work.status import WorkModel, build_work_for_readers
 
 CAUSE_PREFIX = "follow-up"
 LARGE_COUNT = 100
-"""More than this many links of one item, or items that wait for their writes, are handled with more care for time."""
+"""More than this many items that wait for their writes are a backlog."""
 BACKLOG_PAUSE = Duration(1_000)
 """While more than ``LARGE_COUNT`` items wait for their writes, they are checked only once in this interval."""
+PAUSE_PER_LINK_MS = 2
+"""How long further changes are gathered after an item with many links was read, for each of its links.
+
+A change to one sub-issue has its parent compared, which reads all sub-issues. Without the pause, a burst of
+webhooks for them would cost the square of their number.
+"""
 ITEMS_PER_YIELD = 20
 """The worker lets other coroutines run after this many items."""
 
@@ -98,15 +104,22 @@ class FollowUps(FeatureWorker):
                 self._refresh_requests[pending.action] = state.applied_index, action
         changed_state = context.watch_state(lambda state: state)
         while True:
+            read_items: Collection[IssueId] = ()
             if not context.is_upgrading:
-                await self._mark_changed_items()
+                read_items = await self._mark_changed_items()
                 await self._follow_up_dirty_items()
-            if len(self._dirty) > LARGE_COUNT:
-                await context.scheduler.sleep_until(Instant(context.now + BACKLOG_PAUSE))
+            if pause_ms := self._compute_pause_ms(read_items):
+                await context.scheduler.sleep_until(Instant(context.now + pause_ms))
             await changed_state.wait()
 
-    async def _mark_changed_items(self) -> None:
-        """Mark the items as dirty that may have changed since the last call.
+    def _compute_pause_ms(self, read_items: Iterable[IssueId]) -> int:
+        """Return how long to gather changes before the next pass, after one that has read ``read_items``."""
+        state = self._context.state
+        most_links = max((len(state.links_of[item]) for item in read_items if has_many_links(item, state)), default=0)
+        return max(most_links * PAUSE_PER_LINK_MS, BACKLOG_PAUSE if len(self._dirty) > LARGE_COUNT else 0)
+
+    async def _mark_changed_items(self) -> Collection[IssueId]:
+        """Mark the items as dirty that may have changed since the last call, and return those that were compared.
 
         On the first call, on a new day and after a change of the settings, all relevant items are marked.
         """
@@ -118,6 +131,7 @@ class FollowUps(FeatureWorker):
         self._last_state = state
         previous_day = self._day
         self._day = now // DAY
+        read_items: Collection[IssueId] = ()
         if before is not None and (seeds := find_changed_items(touched_items, before, state)):
             work = build_work_for_readers(state, None, now)
             earlier = build_work_for_readers(before, None, now)
@@ -137,6 +151,7 @@ class FollowUps(FeatureWorker):
             affected_items.update([master for master in work.masters if self._may_show_any(master, changed_items)])
             since = max(index for item, index in touched_items.items() if item in seeds)
             self._dirty |= dict.fromkeys(affected_items, since)
+            read_items = work.items_read_so_far
         if before is not None and REVERT_ISSUES.of(before) is not REVERT_ISSUES.of(state):
             self._mark_plans_with_changed_reverts(before, state)
         if (
@@ -156,6 +171,7 @@ class FollowUps(FeatureWorker):
             maintained = (item for item, _ in state.written_aspects)
             with_references = find_items_whose_texts_state_blockers(state)
             self._dirty = dict.fromkeys((*state.links_of, *work.masters, *maintained, *with_references)) | self._dirty
+        return read_items
 
     def _mark_plans_with_changed_reverts(self, before: State, state: State) -> None:
         """Mark the plans as dirty whose work is reverted by an issue that ``before`` had in another state, or not."""
@@ -178,7 +194,7 @@ class FollowUps(FeatureWorker):
             for item, differs in reshaped.items():
                 if differs or compute_display_fingerprint(item, earlier) != compute_display_fingerprint(item, work):
                     changed_items.add(item)
-                if _has_many_links(item, work.state):
+                if has_many_links(item, work.state):
                     await self._context.scheduler.yield_control()
         finally:
             self._is_comparing = False
@@ -276,17 +292,13 @@ class FollowUps(FeatureWorker):
         return Audience(state, context.words, context.pages, where, context.now)
 
 
-def _has_many_links(item: IssueId, state: State) -> bool:
-    return len(state.links_of.get(item, ())) > LARGE_COUNT
-
-
 def _batch_sweeps(inbounds: Collection[Inbound], state: State) -> Iterator[Inbound]:
     """Yield ``inbounds``, with their sweeps merged into batches.
 
     An item with many links is swept alone, since a decision reads all of its links on the event loop.
     """
     items = [item for inbound in inbounds if isinstance(inbound, ItemRefreshSweepDue) for item in inbound.items]
-    alone = {item for item in items if _has_many_links(item, state)}
+    alone = {item for item in items if has_many_links(item, state)}
     swept = [item for item in items if item not in alone]
     yield from (ItemRefreshSweepDue((item,)) for item in sorted(alone))
     yield from (
