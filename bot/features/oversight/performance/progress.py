@@ -7,12 +7,14 @@ from collections.abc import Iterator
 from typing import Any, Self
 
 from bot.basics.record import Record
-from bot.basics.vocabulary import IssueId
+from bot.basics.vocabulary import IssueId, ItemKind
 from bot.record.entry import CommittedEntry
 from bot.record.link import Link
 from bot.record.payload import Payload
 from bot.state import keys
-from bot.state.feature_tables.claims import CLAIMS, ClaimStage, get_stored_marks
+from bot.state.feature_tables.claims import CLAIMS, EXPIRED_CLAIM_COUNTS, ClaimStage, get_stored_marks
+from bot.state.feature_tables.plans import PASSAGE_WORK
+from bot.state.feature_tables.shared_runs import SHARED_RUN_MEMBERS
 from bot.state.feature_tables.taken import find_taken_reason
 from bot.state.fold import evolve
 from bot.state.model import State
@@ -67,11 +69,14 @@ class StatusTracker:
         self.status: dict[IssueId, MeasuredStatus] = {}
         self.link_changes = 0
         self._changed_items = set[IssueId]()
+        self._claimed_items = set[IssueId]()
+        """The items whose claim has changed, which affects no other item."""
         self._changed_links = set[Link]()
         state.items = _WriteTrackingTable(self._changed_items)
         state.links = _WriteTrackingTable(self._changed_links)
         state.tables = state.tables.update(
             {table.name: _WriteTrackingTable(self._changed_items) for table in WORK_MODEL_TABLES}
+            | {table.name: _WriteTrackingTable(self._claimed_items) for table in (CLAIMS, EXPIRED_CLAIM_COUNTS)}
         )
         self._shapes: dict[IssueId, object] = {}
         self._work = build_work_for_readers(state, None)
@@ -87,21 +92,34 @@ class StatusTracker:
             self._invalidate_all_if_settings_changed()
         self.link_changes += len(self._changed_links)
         self._changed_items.update(end for link in self._changed_links for end in (link.source, link.target))
-        if not self._changed_items:
+        if not (self._changed_items or self._claimed_items):
             return
         earlier_work = self._work
         self._work = build_work_for_readers(state, None)
         self._work.take_over_neighbour_cache(earlier_work, self._changed_items)
-        affected_items = find_affected_items(dict.fromkeys(self._changed_items, True), self._shapes.get, self._work)
+        changed_items = {item: self._may_affect_others(item) for item in self._changed_items}
+        affected_items = find_affected_items(changed_items, self._shapes.get, self._work)
         for item in {*affected_items, *self._changed_items}:
-            self._shapes[item] = compute_graph_fingerprint(item, self._work) if item in state.links_of else None
+            if affected_items.get(item, True) or item not in state.links_of:
+                self._shapes[item] = compute_graph_fingerprint(item, self._work) if item in state.links_of else None
+        for item in sorted({*affected_items, *self._changed_items, *self._claimed_items}):
             before = self.status.get(item, NO_WORK_STATUS)
             after = _compute_status(item, self._work)
             if before != after:
                 self.status[item] = after
                 yield item, before, after
         self._changed_items.clear()
+        self._claimed_items.clear()
         self._changed_links.clear()
+
+    def _may_affect_others(self, item: IssueId) -> bool:
+        """Return False for an issue that is tied to no other item, and was not before. Most issues are like that."""
+        state = self.state
+        snapshot = state.items.get(item)
+        if snapshot is None or snapshot.kind is not ItemKind.ISSUE:
+            return True
+        has_links = item in state.links_of or self._shapes.get(item) is not None
+        return has_links or item in SHARED_RUN_MEMBERS.of(state) or item in PASSAGE_WORK.of(state)
 
     def _invalidate_all_if_settings_changed(self) -> None:
         """Mark all items as changed if the policy or a repository has changed, since that may affect any item."""
