@@ -41,3 +41,22 @@ async def use_workspace(folder: Path) -> None:
 def test_local_file_keeps_its_bytes_is_not_published_and_leaves_a_workspace_that_is_kept(tmp_path):
     with asyncio.Runner(loop_factory=new_event_loop) as loop:
         loop.run(use_workspace(tmp_path))
+
+
+async def withhold_after_a_copy(folder: Path) -> None:
+    workspace = await FakeGitOrigin(folder).open_prepared_workspace(rules=PublishRules(local_paths=(PATH,)))
+    await workspace.place_local_files(FILES)
+    await publish_workspace(workspace, {".gitignore": "*.bak\n"})
+    (workspace.path / "app.bak").write_bytes(CONTENT)
+    (workspace.path / "unpublished.txt").write_text("kept")
+
+    await workspace.place_local_files(LocalFiles(withheld=(PATH,)))
+
+    assert [(workspace.path / name).exists() for name in ("app.bak", "unpublished.txt")] == [False, True]
+
+
+@pytest.mark.guard
+@pytest.mark.skipif(shutil.which("git") is None, reason="git is not installed")
+def test_ignored_copy_of_a_local_file_leaves_the_workspace_when_the_file_is_withheld(tmp_path):
+    with asyncio.Runner(loop_factory=new_event_loop) as loop:
+        loop.run(withhold_after_a_copy(tmp_path))

@@ -187,8 +187,7 @@ async def test_commit_that_a_collaborator_pushes_under_the_operators_address_tak
         machine.configure(setup=[("test", "-e", ".env")])
         issue = lab.open("api", "Add work")
         test = [*morning.kit.test]
-        script = f"test -e .env && {WORK}; touch kept.log.txt; echo '*.bak' > .gitignore; cp .env env.bak"
-        assert await machine.run_once(script, test, issue) == ["pull-request"]
+        assert await machine.run_once(f"test -e .env && {WORK}; touch kept.log.txt", test, issue) == ["pull-request"]
         assert {*morning.kit.take_runs()} == {"with"}
         (pull,) = lab.pulls()[issue]
 
@@ -196,8 +195,7 @@ async def test_commit_that_a_collaborator_pushes_under_the_operators_address_tak
         lab.comment(issue, "/ecos repair Do more.")
         await morning.skip_time_until(lambda: list_open_repair_requests(pull.at, lab.stage.run.bot.state))
 
-        script = f"test ! -e .env && test ! -e env.bak || exit 1; {WORK}"
-        assert await machine.run_once(script, test, issue) == ["pull-request"]
+        assert await machine.run_once(f"test ! -e .env || exit 1; {WORK}", test, issue) == ["pull-request"]
         assert {*morning.kit.take_runs()} == {"without"}
         assert "without the runner’s local files" in lab.pulls()[issue][0].body
 
