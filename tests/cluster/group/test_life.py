@@ -105,6 +105,8 @@ def test_follower_backup_can_found_a_new_group_or_run_standalone(tmp_path: Path)
                     await group.start("b")
             async with open_bot_group(life, tmp_path / "new", "b", "x", backup=backup) as group:
                 assert [*group.up["x"].bot.ledger.read(limit=len(log))] == log
+                # If it leads, it must end the backup's requests to merge, although it never had that file.
+                assert group.up["x"].bot._ports.copied_upto >= len(log)
                 assert [row.name for row in group.group("x").build_status().members] == ["b", "x"]
                 await assert_command_gets_one_reply(group, "x")
             alone = LiveSandbox(life.box, life.environment | {"ECOS_DATA_DIR": str(tmp_path / "old/b")})
