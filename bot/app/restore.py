@@ -34,6 +34,7 @@ def revoke_restored_access(history: Ledger, data_folder: Path) -> None:
     if not proposals:
         return
     stamped_at = history.get_head().recorded_at
+    assert stamped_at is not None, "a backup has entries"
     slots = tuple(
         LogSlot(Index(index), tip.term, proposal.kind, proposal.key, proposal.payload, stamped_at)
         for index, proposal in enumerate(proposals, tip.index + 1)
