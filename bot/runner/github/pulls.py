@@ -154,7 +154,9 @@ class PullRequestClient:
         if answer.status != 200:
             raise Outage(f"GitHub refused {subject} with {answer.status}: {extract_error_message(answer.body)}")
 
-    async def find_or_open_pull(self, ref: IssueRef, branch: str, base: str, title: str, body: str) -> PullRequest:
+    async def find_or_open_pull(
+        self, ref: IssueRef, branch: str, base: str, title: str, render_body: Callable[[], str]
+    ) -> PullRequest:
         """Return the pull request of ``branch``, or open a draft into ``base`` if it has none.
 
         A pull request that a person has closed or merged is returned too, so that the work is not proposed
@@ -162,7 +164,7 @@ class PullRequestClient:
         """
         if existing := await self.find_branch_pull(ref.repo, branch):
             return existing
-        payload = {"title": title, "body": body, "head": branch, "base": base}
+        payload = {"title": title, "body": render_body(), "head": branch, "base": base}
         path = f"{build_repository_path(ref.repo)}/pulls"
         subject = f"a pull request for {ref}"
         find_pull = partial(self.find_branch_pull, ref.repo, branch)

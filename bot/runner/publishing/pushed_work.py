@@ -62,7 +62,7 @@ async def open_or_update_pull(
         joined = await read_joined_issues(parts, workspace)
         await joined.wait_for_previous_section(parts.pulls, workspace)
         pull = await parts.pulls.find_or_open_pull(
-            workspace.ref, workspace.branch, workspace.base, title, joined.add_missing_sections(frame)
+            workspace.ref, workspace.branch, workspace.base, title, partial(joined.add_missing_sections, frame)
         )
         if not pull.created:
             ref = IssueRef(workspace.ref.repo, pull.number)
@@ -70,10 +70,11 @@ async def open_or_update_pull(
             if spec.is_redone:
                 await _describe_redone_work(parts, spec, report, ref)
         return pull
-    body = render_pull_description(_mask_title(parts, spec), report, issue, template)
-    pull = await parts.pulls.find_or_open_pull(
-        workspace.ref, workspace.branch, workspace.base, title, mark_own_title(body, title)
-    )
+
+    def render_body() -> str:
+        return mark_own_title(render_pull_description(_mask_title(parts, spec), report, issue, template), title)
+
+    pull = await parts.pulls.find_or_open_pull(workspace.ref, workspace.branch, workspace.base, title, render_body)
     ref = IssueRef(workspace.ref.repo, pull.number)
     if spec.is_redone and not pull.created:
         await _describe_redone_work(parts, spec, report, ref)

@@ -35,7 +35,7 @@ async def opened(pulls: list[Any], fault: str = "") -> PullRequest:
 
     async with TinyServer(github) as server, RunnerGitHub(server.url, AUTH) as client:
         return await PullRequestClient(client, server.url, str).find_or_open_pull(
-            IssueRef(REPO, 1), "ecos/1", "trunk", "T", "B"
+            IssueRef(REPO, 1), "ecos/1", "trunk", "T", lambda: "B"
         )
 
 
