@@ -15,6 +15,7 @@ from bot.basics.branch_names import BRANCH_PREFIX
 from bot.basics.errors import Outage
 from bot.config.lenient_text import decode_leniently
 from bot.runner.git.diff import read_diff
+from bot.runner.git.fixed_answers import ask_once
 from bot.runner.git.program import Git, GitFailed, sanitize_message, split_nul_separated
 from bot.runner.git.record import WorkspaceRecord
 from bot.runner.github.remote import RemoteRepository
@@ -341,7 +342,7 @@ class BareClone:
 
     async def read_pull_template(self, commit: str) -> str:
         """Read the template for pull requests from the first of the places where GitHub looks for it."""
-        output = await self.git("ls-tree", "-z", commit, "--", ".", ".github/", "docs/")
+        output = await ask_once(self.git, "ls-tree", "-z", commit, "--", ".", ".github/", "docs/", about=[commit])
         rows = (row.partition("\t") for row in split_nul_separated(output) if row.startswith("100"))
         paths = [path for _, _, path in rows if _PULL_TEMPLATE_PATTERN.fullmatch(path)]
         if not paths:

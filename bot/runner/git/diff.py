@@ -7,6 +7,7 @@ import re
 from collections.abc import Iterable
 from dataclasses import dataclass
 
+from bot.runner.git.fixed_answers import ask_once
 from bot.runner.git.program import Git, GitFailed
 from bot.text.equal_diffs import digest_diff
 
@@ -53,7 +54,7 @@ async def read_diff(git: Git, old: str, new: str) -> dict[str, FileChange]:
     if old == new:
         return {}
     options = ("-r", "-z", "--raw", "--no-renames", "--no-abbrev", "--ignore-submodules=none")
-    fields = (await git("diff-tree", *options, old, new)).split("\0")
+    fields = (await ask_once(git, "diff-tree", *options, old, new, about=[old, new])).split("\0")
     return {
         path: FileChange(path, *header.removeprefix(":").split(" ")[:4])
         for header, path in zip(fields[::2], fields[1::2], strict=False)

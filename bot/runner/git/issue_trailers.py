@@ -2,6 +2,7 @@
 
 from collections.abc import Collection
 
+from bot.runner.git.fixed_answers import ask_once
 from bot.runner.git.program import Git
 from bot.runner.git.record import WorkspaceRecord
 from bot.text.issue_commits import ISSUE_TRAILER, WHOLE_REPAIR_LINE, BranchCommit, find_issue_commits
@@ -19,7 +20,7 @@ def add_issue_trailer(message: str, issue: int, *, repairs_whole_pull: bool = Fa
 async def read_branch_commits(git: Git, head: str, base: str) -> list[BranchCommit]:
     """Read the commits that ``head`` has and ``base`` lacks, oldest first."""
     options = ("--reverse", "--topo-order", "--no-show-signature", "-z", "--format=%H %B")
-    output = await git("log", *options, head, f"^{base}", "--")
+    output = await ask_once(git, "log", *options, head, f"^{base}", "--", about=[head, base])
     entries = (entry.partition(" ") for entry in output.split("\0") if entry)
     return [BranchCommit(sha, message) for sha, _, message in entries]
 

@@ -5,6 +5,7 @@ from collections.abc import Callable, Collection, Mapping
 from typing import NamedTuple
 
 from bot.runner.git.diff import read_blob_contents, read_blob_sizes
+from bot.runner.git.fixed_answers import ask_once
 from bot.runner.git.program import Git, split_nul_separated
 from bot.toolchains.suites.change import CommitFiles
 
@@ -22,7 +23,7 @@ class TreeEntry(NamedTuple):
 async def read_entries(git: Git, commit: str) -> dict[str, TreeEntry]:
     """Read all files of ``commit``, by path."""
     entries = {}
-    for row in split_nul_separated(await git("ls-tree", "-r", "-z", commit)):
+    for row in split_nul_separated(await ask_once(git, "ls-tree", "-r", "-z", commit, about=[commit])):
         header, _, path = row.partition("\t")
         mode, _, object_id = header.split(" ")
         entries[path] = TreeEntry(mode, object_id)

@@ -129,10 +129,9 @@ class WorkFolder:
         """
         edits = []
         for copy in copies or self._synced_copies:
-            index = self._get_index_path(copy)
-            if not (_is_real_folder(self.path / copy.name) and index.exists()):
+            if not self._has_copy(copy):
                 continue
-            built = _load_saved_file_stamps(index.with_suffix(".built")) or {}
+            built = _load_saved_file_stamps(self._get_index_path(copy).with_suffix(".built")) or {}
             paths = await self._bind_names(git, copy).list_edits() - built.keys()
             edits += [f"../{copy.name}/{path}" for path in sorted(paths - find_litter(paths).keys())]
         return edits
@@ -154,8 +153,9 @@ class WorkFolder:
         self._synced_copies = copies
         has_built_files = True
         for copy in copies:
+            is_new = not self._has_copy(copy)
             await self._restore_tracked_files(git, copy)
-            has_built_files &= await self._remove_untracked(git, copy)
+            has_built_files &= not is_new and await self._remove_untracked(git, copy)
             await self._bind_names(git, copy).align_disk()
         return has_built_files
 
@@ -172,6 +172,10 @@ class WorkFolder:
 
     def _get_index_path(self, copy: Copy) -> Path:
         return self._indexes_folder / copy.name / copy.clone.folder.name
+
+    def _has_copy(self, copy: Copy) -> bool:
+        # Another repository may have had this name.
+        return _is_real_folder(self.path / copy.name) and self._get_index_path(copy).exists()
 
     def _bind_git(self, git: Git, copy: Copy) -> Git:
         """Return ``git`` bound to the folder and the index of ``copy``."""
@@ -194,8 +198,7 @@ class WorkFolder:
         """Reset the tracked files of ``copy`` to its commit, writing only those that differ."""
         folder = self.path / copy.name
         index = self._get_index_path(copy)
-        # Another repository may have had this name.
-        if not (_is_real_folder(folder) and index.exists()):
+        if not self._has_copy(copy):
             await asyncio.to_thread(remove_tree, folder)
             remove_tree(index.parent)
             index.parent.mkdir(parents=True)

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from bot.basics.vocabulary import RepoName
 from bot.github.objects import to_instant
 from bot.runner.git.clone import ORIGIN_REF_PREFIX, BareClone
+from bot.runner.git.fixed_answers import ask_once
 from bot.runner.git.foreign_commits import is_clean_merge_of_base
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.program import split_nul_separated
@@ -78,7 +79,11 @@ async def read_unmerged_work(parts: RunnerParts, run_head: RunHead) -> UnmergedW
         if ORIGIN_REF_PREFIX + branch in refs
     ]
     options = ("--no-show-signature", "-z", "--format=%H %P%n%ae%n%ce%n%B")
-    output = await clone.git("log", *options, head, *(f"^{base.commit}" for base in bases), "--")
+    merged = [base.commit for base in bases]
+    revisions = (head, *(f"^{commit}" for commit in merged))
+    output = (
+        "" if head in merged else await ask_once(clone.git, "log", *options, *revisions, "--", about=[head, *merged])
+    )
     commits = []
     for entry in split_nul_separated(output):
         ids, author, committer, message = entry.split("\n", 3)

@@ -20,6 +20,7 @@ from bot.runner.agents.installed_programs import digest_installed_programs
 from bot.runner.agents.log import TAIL_CHARACTERS
 from bot.runner.agents.variables.gathering import list_command_conditions
 from bot.runner.git.clone import BareClone
+from bot.runner.git.fixed_answers import read_tree_id
 from bot.runner.git.fresh_checkout import CheckoutTarget
 from bot.runner.libraries.surroundings import Surroundings
 from bot.runner.parts import RunnerParts
@@ -216,6 +217,6 @@ class ResultMemory:
 
     async def _locate(self, surroundings: Surroundings | None) -> ResultFile:
         # The commit's files count, and not its id, which is new each time the commit is built.
-        tree = await self._clone.git("rev-parse", f"{self.target.commit}^{{tree}}")
+        tree = await read_tree_id(self._clone.git, self.target.commit)
         siblings = surroundings and surroundings.list_test_conditions()
         return ResultFile.locate(self._clone.folder, (tree, self.target.base.commit, self._list_conditions(), siblings))

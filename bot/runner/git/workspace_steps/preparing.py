@@ -42,7 +42,7 @@ class PreparingSteps(RemovalSteps):
                 await self._remove_while_locked(git)
                 self._record.first_base = self.wanted_base
             if not self._record.commit:
-                self._initialize_record(branch, refs)
+                await self._initialize_record(branch, refs)
             tree = await self._sync_tree_and_record(git)
             await self._rebase_if_outdated(git, tree, refs, keeps_result=keeps_result)
             if self.issue_to_revert != self._record.reverted_issue:
@@ -114,7 +114,7 @@ class PreparingSteps(RemovalSteps):
         self.base = base
         return await self._clone.fetch(self._record.remote, self.branch, base)
 
-    def _initialize_record(self, branch: str, refs: Refs) -> None:
+    async def _initialize_record(self, branch: str, refs: Refs) -> None:
         """Set the first commit of a new workspace in its record.
 
         That is the work that this machine still has, or else the tip of GitHub's branch, or else the base.
@@ -126,7 +126,9 @@ class PreparingSteps(RemovalSteps):
         record.commit = local_commit or record.pushed or refs[ORIGIN_REF_PREFIX + self.base]
         if not local_commit and not self.path.exists():
             record.start = record.commit
-            record.base = "" if record.pushed else record.commit
+            base = refs[ORIGIN_REF_PREFIX + self.base]
+            # A branch that lacks commits of the base gets them by a rebase.
+            record.base = base if await self._clone.is_ancestor(base, record.commit) else ""
 
     async def _rebase_if_outdated(self, git: Git, tree: WorkingTree, refs: Refs, *, keeps_result: bool = False) -> None:
         """Rebase the work if the branch or the base on GitHub is no longer the commit that the work builds on."""

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 
 from bot.record.reverts import MergedChange
 from bot.runner.git.clone import BareClone
+from bot.runner.git.fixed_answers import ask_once, read_tree_id
 from bot.runner.git.fresh_checkout import CheckoutTarget, check_out_fresh
 from bot.runner.git.rebasing import apply_and_commit
 from bot.runner.git.reverting import list_commits_to_revert, revert_commits, revert_merges
@@ -30,13 +31,13 @@ class StartFinder:
 
         A merge with conflicts gives two commits, one for each side, since the tests of both must still pass.
         """
-        parent, *merged = (await self._clone.git("rev-parse", f"{commit}^@")).split()
+        parent, *merged = (await ask_once(self._clone.git, "rev-parse", f"{commit}^@", about=[commit])).split()
         if not merged:
             return [parent]
         starts = {}
         for side in ("theirs", "ours"):
             start = await self._merge(parent, merged[0], side)
-            starts[await self._clone.git("rev-parse", f"{start}^{{tree}}")] = start
+            starts[await read_tree_id(self._clone.git, start)] = start
         return [*starts.values()]
 
     async def add_base(self, commit: str) -> str:
