@@ -1,4 +1,4 @@
-"""What is installed from the wheel or from a git URL works without the repository, and installs CrewAI.
+"""An installation from the wheel or a git URL works without the clone, installs CrewAI, and upgrades a release.
 
 ``make test-install`` runs this. ``INSTALL_PYTHON`` names the Python of the installation.
 """
@@ -18,6 +18,7 @@ import pytest
 from bot import __version__
 from bot.crews.install_check import CREW_PYTHON_VERSION
 from bot.features.pulls.merging.policy_key import turn_on_merging
+from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
 from bot.system.places import PROXY_VARIABLES
 from tests.crews.provider import Provider
@@ -32,6 +33,31 @@ pytestmark = [pytest.mark.anyio, pytest.mark.long]
 
 UV = ROOT / ".venv/bin/uv"
 NETWORK_VARIABLES = ("SSL_CERT_FILE", "SSL_CERT_DIR", "UV_DEFAULT_INDEX", *PROXY_VARIABLES)
+LAST_RELEASE = "d32a672e"
+
+
+def find_python_of_installation():
+    python = os.environ.get("INSTALL_PYTHON") or sys.executable
+    assert shutil.which(python), f"INSTALL_PYTHON is {python}, which is no program"
+    return shutil.which(python)
+
+
+def install_tool(folder, *arguments):
+    """Run ``uv tool install``, which puts the command into ``new/bin`` of ``folder``."""
+    folders = {"UV_TOOL_DIR": str(folder / "tools"), "UV_TOOL_BIN_DIR": str(folder / "new/bin")}
+    command = [UV, "tool", "install", "--quiet", "--system-certs", *arguments]
+    subprocess.run(command, env=os.environ | folders, check=True)
+
+
+def run_git(folder, *arguments):
+    return subprocess.check_output(["git", *arguments], cwd=folder, text=True).strip()
+
+
+def skip_without_history():
+    if not (ROOT / ".git").exists():
+        pytest.skip("this is no clone")
+    if run_git(ROOT, "rev-parse", "--is-shallow-repository") == "true":
+        pytest.skip("this clone is shallow: run git fetch --unshallow")
 
 
 @pytest.fixture(params=["wheel", "git"])
@@ -40,18 +66,12 @@ def installed_command(request, tmp_path):
 
     uv installs the wheel as a tool, and pip the last commit.
     """
-    python = os.environ.get("INSTALL_PYTHON") or sys.executable
-    assert shutil.which(python), f"INSTALL_PYTHON is {python}, which is no program"
+    python = find_python_of_installation()
     if request.param == "wheel":
-        folders = {"UV_TOOL_DIR": str(tmp_path / "tools"), "UV_TOOL_BIN_DIR": str(tmp_path / "new/bin")}
-        install = ["tool", "install", "--quiet", "--system-certs", "--python", shutil.which(python)]
-        subprocess.run([UV, *install, request.getfixturevalue("wheel")], env=os.environ | folders, check=True)
+        install_tool(tmp_path, "--python", python, request.getfixturevalue("wheel"))
     else:
-        if not (ROOT / ".git").exists():
-            pytest.skip("this is no clone")
         # pip makes a partial clone. Of a shallow one, git 2.39 then starts fetches without end.
-        if subprocess.check_output(["git", "rev-parse", "--is-shallow-repository"], cwd=ROOT).strip() == b"true":
-            pytest.skip("this clone is shallow: run git fetch --unshallow")
+        skip_without_history()
         subprocess.run([python, "-m", "venv", tmp_path / "new"], check=True)
         install = ["install", "--quiet", "--no-compile", f"git+{ROOT.as_uri()}"]
         subprocess.run([tmp_path / "new/bin/pip", *install], check=True)
@@ -81,7 +101,7 @@ async def read_first_page_of_demo(laptop):
         assert await demo.wait_for_exit_code() == 0, demo.err
 
 
-async def test_demo_scan_up_and_merge_work_in_a_new_installation(installed_command, laptop):
+async def test_demo_first_draft_scan_up_and_merge_work_in_a_new_installation(installed_command, laptop):
     laptop.command = installed_command
     laptop.act(acts.OpenIssue, "core", "Harvest diary", f"{PLAN}\n- [ ] #2")
     laptop.act(acts.AddLabel, "core", 1, "epic")
@@ -92,6 +112,10 @@ async def test_demo_scan_up_and_merge_work_in_a_new_installation(installed_comma
     assert "All checks passed" in await run_to_success(laptop, "demo", "--once", "--story", "first")
     assert list(Path.cwd().iterdir()) == []
 
+    address = f"{laptop.store.links.web}/noor/core/issues/1"
+    draft = await run_to_success(laptop, "docs", "--link-theory", "--issue", address)
+    assert "Weigh the pumpkins" in draft
+    assert "Nothing was written on GitHub." in draft
     assert "Harvest diary" in await run_to_success(laptop, "scan", USER)
 
     async with laptop.up("--yes", "--adopt", "--agent", AGENT) as up:
@@ -158,3 +182,61 @@ async def test_one_yes_leads_to_a_draft_by_real_crewai_and_a_killed_install_is_n
     assert "found by a model" in draft
     assert "You are Matcher." in provider.asked[0][0]["content"]
     assert list(Path.cwd().iterdir()) == []
+
+
+async def leave_open_plans(laptop):
+    """Leave a plan with a delivered, an interrupted and a waiting issue. Return the open draft of another plan."""
+    tasks = ("core: Store harvests", "core: Add up the weights", "app: Draw a chart")
+    phases = (f"## Phase {number}\n- [ ] {task}\n" for number, task in enumerate(tasks, 1))
+    laptop.act(acts.OpenIssue, "core", "Harvest diary", "\n".join(phases))
+    laptop.act(acts.OpenIssue, "app", "Seed list", "- [ ] List the seeds")
+    laptop.scripts.set("noor/core#3", Step(hang=True), Step())
+
+    async with laptop.up("--yes", "--adopt", "--no-browser", "--agent", AGENT) as up:
+        await up.says("Ctrl-C")
+        await run_to_success(laptop, "approve", await draft_issues(laptop, "noor/core#1"), "--together")
+        draft = await draft_issues(laptop, "noor/app#1")
+        await up.until(lambda: laptop.scripts.starts("noor/core#3"))
+    return draft
+
+
+async def draft_issues(laptop, plan):
+    """Split ``plan`` by its outline, and return the id of the draft."""
+    proposal = await run_to_success(laptop, "split", plan, "--agent", "none")
+    return re.search(r"ecos approve ([\w-]+)", proposal)[1]
+
+
+async def test_open_plans_of_the_last_release_are_merged_after_the_steps_of_the_upgrade(laptop, tmp_path):
+    skip_without_history()
+    clone = tmp_path / "clone"
+    run_git(tmp_path, "clone", ROOT, clone)
+    run_git(clone, "switch", "--create", "installed", LAST_RELEASE)
+    install_tool(tmp_path, "--python", find_python_for_crewai(), clone)
+    laptop.command = (str(tmp_path / "new/bin/ecos"),)
+    draft = await leave_open_plans(laptop)
+    turn_on_merging(next((laptop.folder / "home").rglob("ecosystem.yml")))
+    (begun_pull,) = laptop.list_pulls("core")
+    assert laptop.list_pulls("app") == []
+
+    # These are the steps of docs/upgrading.md for one user without a model.
+    assert "0.6.0" in await run_to_success(laptop, "version")
+    await run_to_success(laptop, "backup", str(tmp_path / "backup.sqlite"))
+    run_git(clone, "pull", "--ff-only", "origin", "HEAD")
+    install_tool(tmp_path, "--reinstall", "--python", find_python_of_installation(), clone)
+    async with laptop.up("--no-browser") as up:
+        await up.says("Ctrl-C")
+        assert __version__ in await run_to_success(laptop, "version")
+        await run_to_success(laptop, "doctor")
+
+        await up.says("your review")
+        await run_to_success(laptop, "merge", "noor/core#1", "--yes")
+        await up.until(lambda: laptop.has_comment("3 of 3 done"))
+        await run_to_success(laptop, "approve", draft)
+        await up.until(lambda: up.output.count("opened noor/app#") == 2)
+        await run_to_success(laptop, "merge", "noor/app#1", "--yes")
+
+    (library,) = laptop.list_pulls("core")
+    assert library.at == begun_pull.at
+    assert [bool(pull.merged_at) for pull in (library, *laptop.list_pulls("app"))] == [True] * 3
+    assert [len(laptop.scripts.starts(f"noor/core#{number}")) for number in (2, 3)] == [1, 2]
+    assert laptop.git.forbidden == []
