@@ -83,10 +83,10 @@ class TaskSupervisor:
         return {"tasks": tasks, "ended": self.ended_tasks, "faults": self.faults}
 
     def _on_essential_task_done(self, task: Task) -> None:
+        self._essential_task_ended.set()  # First, since logging fails too if the output is a closed pipe.
         if not task.cancelled() and (error := task.exception()) is not None:
             self._first_failed_task = self._first_failed_task or task
             structlog.get_logger().error("stopped by an error", task=task.get_name(), error=repr(error))
-        self._essential_task_ended.set()
 
 
 async def run_and_record_fault(name: str, part: RestartablePart, work: Callable[[], Awaitable[None]]) -> bool:

@@ -4,6 +4,7 @@ import asyncio
 from dataclasses import dataclass, field
 
 import pytest
+import structlog
 from structlog.testing import capture_logs
 
 from bot.basics.errors import Outage
@@ -55,3 +56,23 @@ async def test_the_error_of_an_essential_task_is_logged_and_raised() -> None:
         with pytest.raises(KeyError):
             await supervisor.wait_and_raise_failure()
     assert (supervisor.ended_tasks, logged[0]["task"]) == (["server"], "server")
+
+
+async def test_failure_of_an_essential_task_is_noticed_although_the_log_is_a_closed_pipe(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    def write_to_closed_pipe() -> None:
+        raise BrokenPipeError
+
+    async def print_progress() -> None:
+        write_to_closed_pipe()
+
+    monkeypatch.setattr(structlog, "get_logger", write_to_closed_pipe)
+    monkeypatch.setattr(asyncio.get_running_loop(), "call_exception_handler", lambda _: None)
+    supervisor = TaskSupervisor()
+    supervisor.start_essential("runner", print_progress())
+    waiting = asyncio.create_task(supervisor.wait_and_raise_failure())
+    for _ in range(10):
+        await asyncio.sleep(0)
+
+    assert isinstance(waiting.exception(), BrokenPipeError)
