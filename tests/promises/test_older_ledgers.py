@@ -100,7 +100,8 @@ async def test_status_verify_and_drafts_commands_read_old_ledger_without_loss(le
     environment = {"ECOS_DATA_DIR": str(data)}
     told = (LEDGERS / f"{left}.json").read_text("utf-8")
     advice = "start it with `ecos up`, or on a server with `ecos serve`"
-    then = json.loads(told.replace("does `ecos serve` run?", advice))  # Advice for people may be reworded.
+    # Sentences for people may be reworded.
+    then = json.loads(told.replace("does `ecos serve` run?", advice).replace('"master issue"', '"it is a plan"'))
     now = json.loads((await ecos(environment, "status", "--json"))[1])
     verified = await ecos(environment, "log", "verify")
     drafts = await ecos(environment, "drafts")

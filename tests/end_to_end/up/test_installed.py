@@ -114,7 +114,7 @@ async def test_demo_first_draft_scan_up_and_merge_work_in_a_new_installation(ins
 
     address = f"{laptop.store.links.web}/noor/core/issues/1"
     draft = await run_to_success(laptop, "docs", "--link-theory", "--issue", address)
-    assert "Weigh the pumpkins" in draft
+    assert "Draw a chart" in draft
     assert "Nothing was written on GitHub." in draft
     assert "Harvest diary" in await run_to_success(laptop, "scan", USER)
 
