@@ -31,12 +31,15 @@ from tests.messaging import redis_servers
 pytestmark = pytest.mark.slow
 
 ROOT = Path(__file__).parents[1]
-EVERYDAY_READS = ("status", "status PLAN", "ready", "ready PLAN", "brief", "why ITEM", "graph PLAN", "plan PLAN")
+EVERYDAY_READS = ("status", "status PLAN", "brief", "why ITEM", "graph PLAN", "plan PLAN")
 EVERYDAY_ACTS = ("split", "approve", "run", "stop", "repair", "drop", "merge", "revert", "docs", "doctor")
 EVERYDAY_PAGES = ("home", "plan as a tree", "plan as a board", "plan as a graph", "issue", "review", "search")
 EVERYDAY_ROWS = (
     *(f"ecos {name}{suffix}" for name in EVERYDAY_READS for suffix in ("", ", no bot")),
-    *(f"ecos {name}" for name in (*EVERYDAY_ACTS, "answer", "up", "scan", "scan, again", "demo")),
+    *(
+        f"ecos {name}"
+        for name in (*EVERYDAY_ACTS, "ready", "ready PLAN", "answer", "up", "scan", "scan, again", "demo")
+    ),
     *(f"/ecos {name}" for name in (*EVERYDAY_ACTS, "status", "ready", "why", "graph", "plan")),
     *(f"page: {name}" for name in (*EVERYDAY_PAGES, "activity", "runs", "map")),
 )

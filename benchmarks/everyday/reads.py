@@ -10,7 +10,7 @@ from itertools import count
 import httpx2
 
 from benchmarks.everyday.installation import Subjects
-from benchmarks.everyday.user import GLANCE_SECONDS, PATIENCE_SECONDS, User
+from benchmarks.everyday.user import PATIENCE_SECONDS, User
 from benchmarks.harness.process import Process, free_port, python
 from benchmarks.inputs.busy_tracker import OWNER
 from bot.lab.sandbox import acts
@@ -25,6 +25,7 @@ connection.getresponse().read()
 """
 OUTDATED_SECONDS = 4.2
 """For so long after a change, a large installation may serve a page's last result."""
+RELOAD_SECONDS = 0.1
 _TITLE_PATTERN = re.compile(r"Gift cards, take \d+")
 _takes = count(1)
 
@@ -61,9 +62,12 @@ def list_pages(subjects: Subjects) -> dict[str, str]:
 async def time_commands(user: User, rounds: int) -> None:
     """Time the commands beside the bot if it runs, and else without it."""
     suffix = "" if user.bot else ", no bot"
+    commands = list_commands(user.installation.subjects)
+    if not user.bot:
+        del commands["ready"], commands["ready PLAN"]  # They need the bot.
     with _serve_peer() as peer:
         for _ in range(rounds):
-            for name, arguments in list_commands(user.installation.subjects).items():
+            for name, arguments in commands.items():
                 if user.bot:
                     await change_titles(user)
                 await user.type(f"ecos {name}{suffix}", *arguments)
@@ -93,8 +97,7 @@ async def time_pages(user: User, rounds: int) -> None:
                 for name, path in pages.items():
                     await user.wait_for_rest()
                     with user.measure(f"page: {name}"):
-                        while _is_outdated(await _fetch(client, path), title):  # noqa: ASYNC110 as a browser reloads
-                            await asyncio.sleep(20 * GLANCE_SECONDS)
+                        await _reload_until_current(client, path, title)
                     with user.measure(PAGE_PEER):
                         await _fetch(client, f"http://{peer}")
 
@@ -109,9 +112,13 @@ async def change_titles(user: User) -> str:
     return title
 
 
-def _is_outdated(page: str, title: str) -> bool:
-    shown_titles = _TITLE_PATTERN.findall(page)
-    return bool(shown_titles) and title not in shown_titles
+async def _reload_until_current(client: httpx2.AsyncClient, path: str, title: str) -> None:
+    async with asyncio.timeout(PATIENCE_SECONDS):
+        while True:
+            shown_titles = _TITLE_PATTERN.findall(await _fetch(client, path))
+            if title in shown_titles or not shown_titles:
+                return
+            await asyncio.sleep(RELOAD_SECONDS)
 
 
 async def _fetch(client: httpx2.AsyncClient, path: str) -> str:
