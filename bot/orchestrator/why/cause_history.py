@@ -50,7 +50,8 @@ def find_cause(subject: str, history: HistoryReader) -> str | None:
 def find_decisions_about_item(item: IssueId, history: HistoryReader) -> Iterator[tuple[str, Received | None, Decided]]:
     """Yield the decisions that have a fact or an action about ``item``, each with its cause and its inbound."""
     for decided in search_decisions(item, history):
-        if any(contains_item(record, item) for record in (*decided.facts, *decided.actions)):
+        records: tuple[Fact | Action, ...] = (*decided.facts, *decided.actions)
+        if any(contains_item(record, item) for record in records):
             yield decided.cause, _find_received_payload(decided.cause, history), decided
 
 
