@@ -83,7 +83,7 @@ def extract_named_secrets(text: str) -> dict[str, str]:
 
     A broken document has none.
     """
-    secrets = {}
+    secrets: dict[str, str] = {}
     with suppress(ValueError, RecursionError):
         for path, value in _walk_values("", parse_jsonc_object(text), set()):
             name = path.rpartition(".")[2]  # The rest may have the name of a project, such as ~/code/auth.

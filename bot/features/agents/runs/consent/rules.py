@@ -55,7 +55,7 @@ def _list_facts(written: ItemWritten | CommentWritten, situation: Situation) -> 
     elif written.change is ItemChange.EDITED:
         edited_at = move_to_end_of_second(item.updated_at)
         yield RequestNoted(item.id, WorkRequest(RequestKind.EDIT, sender, edited_at, item.id))
-    elif written.change is ItemChange.REOPENED or _ends_hold(written, situation.known):
+    elif written.change is ItemChange.REOPENED or _releases_issue(written, situation.known):
         yield RequestNoted(item.id, WorkRequest(RequestKind.RESUME, sender, item.updated_at, item.id))
     elif find_added_agent_label(written, situation.known):
         yield RequestNoted(item.id, WorkRequest(RequestKind.START, sender, item.updated_at, item.id))
@@ -63,7 +63,7 @@ def _list_facts(written: ItemWritten | CommentWritten, situation: Situation) -> 
             yield ConsentGiven(item.id, sender, item.updated_at)
 
 
-def _ends_hold(written: ItemWritten, state: State) -> bool:
+def _releases_issue(written: ItemWritten, state: State) -> bool:
     """Return whether the sender has removed a label with which people put an issue on hold."""
     repository = written.source.repository
     if written.removed_label is None or repository is None:
