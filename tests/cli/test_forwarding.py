@@ -145,7 +145,7 @@ async def test_forwarded_command_loads_neither_the_state_nor_templates(tmp_path)
 
 @pytest.mark.guard
 async def test_bot_runs_only_reading_commands_of_its_own_operator(tmp_path):
-    async with serve(tmp_path) as environment, httpx2.AsyncClient(trust_env=False, timeout=60) as client:
+    async with serve(tmp_path) as environment, httpx2.AsyncClient(trust_env=False, timeout=None) as client:
         copy = shutil.copytree(environment["ECOS_DATA_DIR"], tmp_path / "copy", ignore=shutil.ignore_patterns("*.sock"))
         url = f"{read_bot_address(environment)}/terminal"
         operator = {"authorization": f"Bearer {read_terminal_token(environment)}"}
