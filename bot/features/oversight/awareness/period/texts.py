@@ -11,6 +11,7 @@ from bot.orchestrator.say.wording import MAX_LIST_CHARS, format_day, format_minu
 from bot.text.advice import indent_commands
 from bot.text.escape import quote_as_code
 from bot.text.templates import Markdown, MessageTemplates
+from bot.work.reasons import ReasonKind
 from bot.work.texts import render_also_open, render_reasons, render_status
 
 TEXTS = MessageTemplates(__file__)
@@ -73,6 +74,14 @@ def _render_plan(
         name = texts.this_plan() if item == plan else render_item(item)
         return texts.stuck(name=name, reasons=render_obstacles(item, audience, language))
 
+    def render_started_item(item: IssueId) -> Markdown:
+        reasons = audience.work.explain_status(item).reasons
+        merged = [reason for reason in reasons if reason.why is ReasonKind.IMPLEMENTATION_MERGED]
+        if not merged:
+            return render_item(item)
+        words = render_reasons(merged, audience.render_item_link, language, in_thread=False, advises=False)
+        return texts.stuck(name=render_item(item), reasons=words)
+
     def render_list[Row](label: Markdown, rows: Sequence[Row], render_row: Callable[[Row], str]) -> Iterator[str]:
         shown = rows[:MAX_ROWS] if is_short else rows
         if len(rows) == 1:
@@ -99,7 +108,7 @@ def _render_plan(
     yield from render_list(texts.new(), status.new, render_item)
     yield from render_list(texts.blocked(), status.blocked, render_stuck_item)
     yield from render_list(texts.on_hold(), status.on_hold, render_stuck_item)
-    yield from render_list(texts.in_progress(), status.in_progress, render_item)
+    yield from render_list(texts.in_progress(), status.in_progress, render_started_item)
     if status.step and (step := render_step(status.step, audience, language, format_command)):
         yield f"- {indent_commands(step)}"
     yield from render_list(texts.ready(), status.ready[:MAX_READY_ROWS], render_item)

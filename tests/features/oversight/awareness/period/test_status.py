@@ -161,6 +161,15 @@ def render(week):
     return render_period_status(week.build_status(), audience, is_short=False)
 
 
+def test_issue_that_is_still_open_after_its_merge_says_so(week):
+    pull = week.pull(f"Implements {SELL}")
+    assert "still open after" not in render(week)
+
+    week.merge(pull)
+
+    assert f"still open after {pull} was merged" in render(week)
+
+
 def test_heading_counts_the_pieces_that_the_plans_count(week):
     issue = week.add("Write chapter one")
     pull = week.pull("The first draft.")
