@@ -55,7 +55,7 @@ APP_VARIABLES = (
 )
 """The variables that belong to one App. If the environment sets one, it overrides the new settings file."""
 _RULESET_ADVICE = (
-    "To hold back pull requests, run `ecos adopt`, set `checks: gate` in ecosystem.yml, and require ecos's check "
+    "To hold back pull requests, set `checks: gate` in ecosystem.yml, and require ecos's check "
     "in a ruleset (docs/github-app.md). "
     "On GitHub's free plan, private repositories cannot require checks"
 )
@@ -374,6 +374,7 @@ def _show_next_steps(
         steps.append(f"Set a webhook secret on {app.page}, and in {get_settings_path(folder)}")
     steps += [
         *list_start_steps(new_app, settings, exported),
+        "Have ecos keep roll-ups, labels and checks up to date without being asked: `ecos adopt`",
         _RULESET_ADVICE,
         "Track a plan, add a model for drafts, and start a runner for agents (docs/github-app.md)",
     ]
