@@ -48,7 +48,9 @@ def read_next_step(environment: Mapping[str, str], name: str) -> StepDescription
         return describe_step_of(ledger.resolve_item(name), ledger, fetch_bot_report(environment))
 
 
-def describe_next_step(step: NextStep, audience: Audience, *, with_reason: bool) -> Iterator[str]:
+def describe_next_step(
+    step: NextStep, audience: Audience, *, with_reason: bool, names_review: bool = False
+) -> Iterator[str]:
     """Yield the lines that say what comes next, and then one for each other thing that needs a person.
 
     A view that shows the pull requests has the reason for the step already, unless that is at another.
@@ -56,7 +58,8 @@ def describe_next_step(step: NextStep, audience: Audience, *, with_reason: bool)
     language = audience.language
     if with_reason or step.is_elsewhere:
         yield from _lay_out(render_step_reason(step, audience, language), (), audience)
-    yield from _lay_out(render_step(step, audience, language, format_command), step.turns, audience)
+    words = render_step(step, audience, language, format_command, names_review=names_review)
+    yield from _lay_out(words, step.turns, audience)
     for turns in group_equal(step.other_turns, lambda turn: turn.cause):
         yield from _lay_out(render_alike_turns(turns, audience, language), turns, audience)
 

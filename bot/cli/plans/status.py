@@ -22,7 +22,7 @@ from bot.cli.output.formatting import (
     warn_if_stale,
 )
 from bot.cli.output.markdown import is_stdout_terminal, show_markdown
-from bot.cli.output.summary import print_wrapped, quote_command
+from bot.cli.output.summary import print_wrapped
 from bot.cli.output.times import localize_times
 from bot.cli.plans.next_step import build_step_finder, describe_next_step, describe_step_of
 from bot.cli.plans.running_programs import print_running_programs
@@ -40,7 +40,6 @@ from bot.cli.plans.turns import list_turn_rows, print_turns
 from bot.cli.scan.screen import show_roll_up
 from bot.cli.terminal import json_option, pass_environment
 from bot.features.agents.runs.turn import Mover
-from bot.features.oversight.awareness.next_step.step import StepKind
 from bot.features.oversight.awareness.stage.description import StageDescription
 from bot.features.oversight.awareness.stage.usage import sum_plan_usage
 from bot.features.oversight.review.data import RevertRow
@@ -147,11 +146,8 @@ def _report_item(ledger: LedgerView, report: BotReport | None, item: IssueId, ev
         finder = build_step_finder(ledger, report)
         step = finder.find_step(item)
         # The roll-up above names the harm.
-        for line in describe_next_step(step, finder.audience, with_reason=not step.is_harm):
+        for line in describe_next_step(step, finder.audience, with_reason=not step.is_harm, names_review=True):
             print_safe_text(line)
-        if step.kind is StepKind.MERGE:
-            label = "Read first what ecos has flagged" if step.doubt else "Review first"
-            print_safe_text(f"  {label}: {quote_command('plan', str(get_issue_ref(ledger.state, step.scope)))}")
         # The step and its other turns say all that needs a person. These lines say what else moves meanwhile.
         rows = list_turn_rows(ledger, report, item)
         print_turns([row for row in rows if row["who"] is not Mover.PERSON and row["cause"] is not step.cause])

@@ -28,6 +28,7 @@ from bot.features.pulls.merging.texts import (
 )
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.merge_sequence import compute_merge_sequence, is_pull
+from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import goes_into_side_branch
 from bot.state.feature_tables.merges import MergeCause, MergeStage, find_merge_request
 from bot.state.imports import is_filled_by_scan
@@ -91,9 +92,17 @@ def describe_step(
 
 
 def render_step(
-    step: NextStep, audience: Audience, language: Language, format_command: FormatCommand | None = None
+    step: NextStep,
+    audience: Audience,
+    language: Language,
+    format_command: FormatCommand | None = None,
+    *,
+    names_review: bool = False,
 ) -> Markdown:
-    """Render what to do next, or who moves, and then its commands. A step that is none has no words."""
+    """Render what to do next, or who moves, and then its commands. A step that is none has no words.
+
+    A view that neither is the review nor leads to it sets ``names_review``, and gets that command before the merge's.
+    """
     render_command = partial(_render_command, audience=audience, language=language, format_command=format_command)
     doubt = step.doubt
     requested = step.merge.requested
@@ -111,7 +120,8 @@ def render_step(
         obstacle=_explain_wait(step, audience, language) or "",
         is_for_side_branch=goes_into_side_branch(step.scope, audience.state),
         can_merge=step.can_merge and doubt is not None,
-        merge=render_command("merge", step.scope) if _can_reader_merge(audience) else "",
+        review=render_command("plan", step.scope) if names_review else "",
+        merge=render_command("merge", step.scope) if _can_reader_merge(step, audience) else "",
         cancel=render_command("merge", requested, "--cancel") if requested else "",
         repair=render_command("repair", repaired, *(("TEXT",) if needs_words else ())),
         close=render_command("close", step.scope) if audience.where else "",
@@ -132,10 +142,16 @@ def _render_command(
     return texts.command(typed=" ".join(("/ecos", verb, name, *rest)), thread="")
 
 
-def _can_reader_merge(audience: Audience) -> bool:
-    """Return whether the reader's command to merge leads on. In a terminal, it says how to turn merging on."""
+def _can_reader_merge(step: NextStep, audience: Audience) -> bool:
+    """Return whether the reader's command to merge leads on.
+
+    In a terminal, it says how to turn merging on. Whoever runs an App without agents was asked that at its set-up.
+    """
     state = audience.state
-    return state.policy.merge or not (audience.where or is_filled_by_scan(state))
+    if state.policy.merge:
+        return True
+    has_declined = state.app is not None and not state.app.as_user and not AGENT_RUNS.of(state)
+    return not (audience.where or is_filled_by_scan(state) or (has_declined and step.kind is StepKind.MERGE))
 
 
 def render_alike_turns(turns: Sequence[Turn], audience: Audience, language: Language) -> Markdown:

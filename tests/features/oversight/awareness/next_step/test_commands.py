@@ -4,12 +4,13 @@ import re
 
 import pytest
 
+from bot.basics.record import replace
 from bot.features.pulls.merging.request.arguments import ListMerge
 from bot.lab.sandbox import acts
 from tests.features.agents.runs.head_tests.harness import PULL, WAZAA, OwnPullHarness, report, take_job
 from tests.features.agents.runs.joint_harness import API, WEB, JointHarness
 from tests.features.oversight.awareness.needs_harness import read_step
-from tests.features.pulls.merging.desk import FIRST, PULLS, MergeHarness
+from tests.features.pulls.merging.desk import FIRST, MERGE_ENABLED_POLICY, PULLS, MergeHarness
 
 pytestmark = pytest.mark.slow
 
@@ -28,6 +29,16 @@ def test_comment_that_the_report_of_a_stopped_merge_names_merges_the_plan():
     desk.wait(300_000)
 
     assert len(desk.list_merged()) == len(PULLS)
+
+
+@pytest.mark.parametrize("has_token", [False, True])
+def test_merge_that_is_off_is_offered_only_to_whoever_was_not_asked_at_the_set_up(has_token):
+    desk = MergeHarness(polls=has_token, policy=replace(MERGE_ENABLED_POLICY, merge=False))
+
+    words = read_step(desk, desk.plan).words
+
+    assert words.startswith("Next: review the work.")
+    assert ("`ecos merge" in words) == has_token
 
 
 def test_list_of_a_merge_names_the_conflict_that_the_step_names():

@@ -18,6 +18,7 @@ from tests.findings.surfaces import normalize, read_html, read_markdown
 
 _BUTTON = re.compile(r'<a class="button[^>]*href="(?P<path>[^"]*)">(?P<link>.*?)</a>|<button[^>]*>(?P<form>.*?)<')
 _OFFER_TO_MERGE = re.compile("This can be merged|A merge would take only|a merge now would")
+_REVIEW_COMMAND = re.compile(r" (?:Review|Read what ecos has flagged): ecos plan \S+")
 _MOVER = re.compile("^(Your turn|Next): ")
 
 
@@ -85,7 +86,9 @@ class Views:
 
     def check_status(self, step):
         assert sum_up(self.read_step("status")) == sum_up(step)
-        self._check_text(self._terminal.read_text("status", self._item), step)
+        text, review_count = _REVIEW_COMMAND.subn("", self._terminal.read_text("status", self._item))
+        assert review_count == (step.kind is StepKind.MERGE), text
+        self._check_text(text, step)
 
     def _list_names(self, step):
         """List the items by which a list of needs may name ``step``."""
