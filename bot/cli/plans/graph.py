@@ -10,7 +10,7 @@ from bot.basics.vocabulary import IssueId
 from bot.cli.caller import require_own_process
 from bot.cli.client.ledger import LedgerView
 from bot.cli.client.new_items import open_ledger_view_for
-from bot.cli.output.formatting import parse_time_option, show_result
+from bot.cli.output.formatting import parse_time_option, print_safe_text, show_json, show_result, wants_json
 from bot.cli.output.uses import format_uses
 from bot.cli.terminal import json_option, pass_environment
 from bot.dashboard.graphs.mermaid import draw
@@ -62,7 +62,10 @@ def graph_command(environment: Mapping[str, str], item: str | None, at: str | No
         else:
             _write_output_file(Path(out), _render_svg(center, ledger))
             text = f"drawn in {out}"
-        show_result(_build_graph_json(center, audience) | {"file": out}, [text])
+        if wants_json():
+            show_json(_build_graph_json(center, audience) | {"file": out})
+        else:
+            print_safe_text(text)
 
 
 def _show_uses(state: State, out: str | None) -> None:
