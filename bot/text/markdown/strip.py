@@ -1,6 +1,7 @@
 """Turns Markdown that ecos wrote into plain text, for places that do not render it."""
 
 from collections.abc import Iterator
+from functools import cache
 
 from markdown_it import MarkdownIt
 
@@ -10,8 +11,13 @@ def strip_markdown(markdown: str, *, keeps_backticks: bool = False) -> str:
     return "".join(_list_plain_text_fragments(markdown, "`" if keeps_backticks else "")).strip()
 
 
+@cache
+def _get_parser() -> MarkdownIt:
+    return MarkdownIt()
+
+
 def _list_plain_text_fragments(markdown: str, code_mark: str) -> Iterator[str]:
-    for block in MarkdownIt().parse(markdown):
+    for block in _get_parser().parse(markdown):
         yield {"list_item_open": "• ", "fence": block.content}.get(block.type, "")
         for token in block.children or ():
             if token.type == "code_inline":
