@@ -133,12 +133,19 @@ class TextTrustChecker(ABC):
         )
 
     async def attribute_comment(
-        self, item: IssueId, content: str | None, author: Actor, created_at: Instant, *editors: Actor
+        self,
+        item: IssueId,
+        content: str | None,
+        author: Actor,
+        created_at: Instant,
+        *editors: Actor,
+        edited_at: Instant | None = None,
     ) -> AttributedText:
         """Label a comment or review on ``item`` with its author, taking its editors into account.
 
         ``editors`` are further editors, which the log may lack. The result has the origin of its least
         trusted writer. An editor makes the text unreadable only if the policy sets ``skip_unreadable``.
+        ``edited_at`` matters to a subclass for which a text must have been allowed as it stands.
         """
         attributed = await self.attribute_text(content, author, item.repo)
         all_editors = (*list_bot_editors(item, created_at, self.state), *editors)

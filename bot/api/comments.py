@@ -43,7 +43,9 @@ class ListedComment(Record):
 
     async def read_passage(self, passages: TextTrustChecker) -> AttributedText:
         """Return the comment's text with its origin, and without the remarks for other items."""
-        passage = await passages.attribute_comment(self.item, self.body, self.author, self.at, *self.editors)
+        passage = await passages.attribute_comment(
+            self.item, self.body, self.author, self.at, *self.editors, edited_at=self.edited_at
+        )
         passage = passage.remove_foreign_markup()  # A cut could turn what was hidden into text.
         text = strip_feedback_for_others(passage.source or "", self.item, passages.state, self.reader)
         return replace(passage, source=text)

@@ -27,6 +27,7 @@ from bot.messaging.events.formats import format_timestamp
 from bot.orchestrator.say.audience import get_other_end
 from bot.record.link import Link
 from bot.runner_api import agent_tools as tools
+from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.feature_tables.shared_runs import find_joined_pull, list_pull_members
 from bot.state.visibility import may_show_code
@@ -176,6 +177,16 @@ class _ContextCollector(Struct):
                 entries.append(entry)
         return entries
 
+    async def select_readable(self, feedback: Iterable[tools.PlanComment], item: IssueId) -> list[tools.PlanComment]:
+        """Return the ``feedback`` for ``item`` that the caller may read, and add the rest to ``untrusted``."""
+        readable = list[tools.PlanComment]()
+        for entry in feedback:
+            if (await self.caller.attribute_text(None, ClaimHolder(login=entry["by"]), item.repo)).readable:
+                readable.append(entry)
+            else:
+                self.untrusted.append(entry)
+        return readable
+
     async def list_notes(self, item: IssueId) -> list[tools.ContextEntry]:
         caller = self.caller
         entries = list[tools.ContextEntry]()
@@ -227,7 +238,7 @@ async def build_context_report(
         result["joined_issues"] = [await collector.describe_item(other, with_text=True) for other in sorted(closed)]
     result["questions"] = await list_questions_and_answers(caller, item)
     result["plan"] = [await collector.describe_plan(plan, params) for plan in nearest_plans]
-    plan_feedback = list_early_plan_feedback(caller, item, handover)
+    plan_feedback = await collector.select_readable(list_early_plan_feedback(caller, item, handover), item)
     own_feedback = [feedback for feedback in plan_feedback if feedback["on"] == issue["item"]]
     result["plan_comments"] = [feedback for feedback in plan_feedback if feedback not in own_feedback]
     result["plan_comments"] += await collector.list_plan_comments(nearest_plans)

@@ -350,7 +350,9 @@ async def _build_review_row(
     """Return the row for one review or comment, or None if the caller may not read it."""
     author = to_actor(text.user, GHOST)
     stance = text.stance if isinstance(text, Review) else None
-    passage = await caller.attribute_comment(pull, text.body or "", author, _get_submission_time(text))
+    passage = await caller.attribute_comment(
+        pull, text.body or "", author, _get_submission_time(text), edited_at=find_edit_time(text)
+    )
     if not passage.readable:
         return None
     passage = replace(passage, source=strip_feedback_for_others(text.body or "", pull, caller.state, reader))

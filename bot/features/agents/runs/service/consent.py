@@ -151,15 +151,22 @@ async def check_words(calls: Calls, caller: Caller, params: types.CheckWords) ->
     return _explain_wait(caller, people, item, unallowed) if unallowed else ""
 
 
-async def refuse_unallowed_words(caller: Caller, item: IssueId, runners: Iterable[Runner]) -> None:
+def find_named_people(item: IssueId, state: State, runners: Iterable[Runner]) -> NamedPeople | None:
+    """Return the people for whom the runner of the attempt at ``item`` works, if the bot knows them."""
+    if (run := AGENT_RUNS.of(state).get(item)) is None:
+        return None
+    attempt = run.attempts[-1]
+    booking = find_booking(attempt.profile, attempt.token, state)
+    same_process = (runner for runner in runners if booking and runner.name == booking.runner)
+    members = (member for runner in same_process for member in runner.chain)
+    return next((member.people for member in members if member.profile == attempt.profile), None)
+
+
+async def refuse_unallowed_words(caller: Caller, item: IssueId, people: NamedPeople | None) -> None:
     """Raise UserMistake if the agent at work on ``item`` would read words that nobody has allowed. Raises Outage."""
     if (run := AGENT_RUNS.of(caller.state).get(item)) is None:
         return
     attempt = run.attempts[-1]
-    booking = find_booking(attempt.profile, attempt.token, caller.state)
-    same_process = (runner for runner in runners if booking and runner.name == booking.runner)
-    members = (member for runner in same_process for member in runner.chain)
-    people = next((member.people for member in members if member.profile == attempt.profile), None)
     unallowed = await fetch_unallowed(caller, people or NamedPeople(), item, find_repairable_pull(caller, item))
     # After a restart of the bot, a busy runner has not yet said for whom it works. It has checked the older words.
     if any(request.kind.has_words and (people or request.at >= attempt.began) for request in unallowed):

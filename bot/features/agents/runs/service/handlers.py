@@ -29,6 +29,7 @@ from bot.features.agents.runs.service.jobs.leasing import JobService
 from bot.features.agents.runs.service.known_runners import TIME_TO_CONNECT, RunnerSighting
 from bot.features.agents.runs.service.next_work import WorkDispatcher
 from bot.features.agents.runs.service.reports import Report, ReportStore
+from bot.features.agents.runs.service.restricted_caller import RestrictedCaller
 from bot.features.agents.runs.service.siblings import list_private_dependencies, list_siblings
 from bot.features.agents.runs.service.starting import AttemptStarter
 from bot.features.agents.runs.service.transcript_chunks import receive_chunk
@@ -58,6 +59,7 @@ from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.consent import list_request_waits
 from bot.state.feature_tables.run_requests import RunRequest
 from bot.state.visibility import may_readers_know
+from bot.work.named_people import NamedPeople
 from bot.work.runnable import is_plan, list_issues_to_run
 
 
@@ -204,11 +206,15 @@ class RunService:
 
     async def read_context_for_agent(self, caller: Caller, params: Context) -> ContextReport:
         """Handle the tool ``context``. A runner's agent gets no words that would have kept it from starting."""
+        if (issue := caller.grant.only) is None:
+            return await self._build_issue_context(caller, params)
+        runners = self.known_runners.list_connected(caller.state, caller.ports.now())
+        people = consent.find_named_people(issue, caller.state, runners)
+        if caller.resolve_item(params.item) != issue:
+            caller = RestrictedCaller.restrict(caller, people or NamedPeople())
         # Reading the comments records who has written them.
         report = await self._build_issue_context(caller, params)
-        if caller.grant.only:
-            runners = self.known_runners.list_connected(caller.state, caller.ports.now())
-            await consent.refuse_unallowed_words(caller, caller.grant.only, runners)
+        await consent.refuse_unallowed_words(caller, issue, people)
         return report
 
     async def check_words(self, caller: Caller, params: CheckWords) -> str:

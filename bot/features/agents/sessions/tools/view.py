@@ -12,6 +12,7 @@ from bot.features.agents.sessions.tools.arguments import SessionHead
 from bot.features.agents.sessions.yjs.service import SessionService, is_recently_heard
 from bot.messaging.events.formats import format_timestamp
 from bot.record.session import TASK_KINDS, Note, NoteConsistencyStrategy, NoteKind, SessionId
+from bot.state.feature_tables.claims import ClaimHolder
 from bot.state.feature_tables.sessions import (
     SESSIONS,
     SessionContents,
@@ -101,12 +102,18 @@ async def format_context_sessions(
     entries = [
         {"session": session_id, "kind": note.kind.value} | format_note(note)
         for session_id, note in all_notes[: size // 20]
+        if await _may_read_note(caller, note, items[0])
     ]
     left_out["session_notes"] = len(all_notes) - len(entries)
     return {
         "sessions": [format_session_head(caller, *pair) for pair in item_sessions[:MAX_CONTEXT_SESSIONS]],
         "session_notes": entries,
     }
+
+
+async def _may_read_note(caller: Caller, note: Note, item: IssueId) -> bool:
+    writer = ClaimHolder(login=note.by[1:]) if note.by[:1] == "@" else ClaimHolder(agent=note.by)
+    return (await caller.attribute_text(None, writer, item.repo)).readable
 
 
 def describe_previous_task_status(text: str, notes: Iterable[Note]) -> str:

@@ -25,9 +25,9 @@ def start_agent(harness):
     return issue, job
 
 
-def read_as_agent(harness, issue):
+def read_as_agent(harness, issue, other_item=None):
     grant = ApiTokenGrant(PROFILE, agent=True, instance="laptop-1", only=harness.get_item_id(issue))
-    return str(harness.run(harness.request(grant, Context(issue))))
+    return str(harness.run(harness.request(grant, Context(other_item or issue))))
 
 
 @pytest.mark.parametrize(("act", "texts"), [(acts.Comment, (WORDS,)), (acts.EditIssue, (None, WORDS))])
@@ -73,3 +73,59 @@ def test_runner_still_reads_the_context_for_its_push_until_the_attempt_ends():
     harness.end(job, AgentAttemptEnding.STOPPED)
     with pytest.raises(UserMistake, match="has ended"):
         harness.ask(ReadContext(PROFILE, job.item, job.token))
+
+
+def test_agent_that_looks_up_a_colleagues_issue_gets_its_words_only_once_they_are_allowed():
+    harness = LaptopHarness()
+    issue, _ = start_agent(harness)
+    other = harness.create_issue("sam", "WAZAA", f"Title: {WORDS}", f"Text: {WORDS}")
+    harness.act_and_settle(acts.Comment, "tom", other, f"Comment: {WORDS}")
+    harness.act_and_settle(acts.Comment, "anna", other, "Mind the peas.")
+
+    context = read_as_agent(harness, issue, other)
+    assert WORDS not in context
+    assert "Mind the peas." in context
+    assert "'untrusted': 2" in context
+    harness.ask(Allow(other))
+    context = read_as_agent(harness, issue, other)
+    assert all(f"{part}: {WORDS}" in context for part in ("Title", "Text", "Comment"))
+
+
+@pytest.mark.parametrize(("profile", "is_read"), [({}, False), ({"includes_writers": True}, True)])
+def test_agent_that_looks_up_a_pull_request_gets_only_the_reviews_of_named_people(profile, is_read):
+    harness = LaptopHarness(**profile)
+    issue, _ = start_agent(harness)
+    pull = harness.open_pull("anna")
+    harness.act_and_settle(acts.Review, "sam", pull, WORDS)
+    harness.act_and_settle(acts.Comment, "sam", pull, WORDS)
+
+    assert (WORDS in read_as_agent(harness, issue, pull)) is is_read
+
+
+@pytest.mark.parametrize("author", ["anna", "sam"])
+def test_agent_that_looks_up_an_allowed_issue_does_not_get_a_colleagues_later_edits(author):
+    harness = LaptopHarness()
+    issue, _ = start_agent(harness)
+    other = harness.open_issue(author)
+    harness.act_and_settle(acts.Comment, author, other, "Mind the peas.")
+    harness.ask(Allow(other))
+    assert "Mind the peas." in read_as_agent(harness, issue, other)
+    harness.settle()
+    (comment,) = harness.world.store.comments_on(harness.get_item_id(other))
+    harness.act(acts.EditComment("sam", comment.id, WORDS))
+    harness.act_and_settle(acts.EditIssue, "sam", other, WORDS, WORDS)
+
+    assert WORDS not in read_as_agent(harness, issue, other)
+
+
+def test_agent_that_looks_up_another_issue_does_not_get_a_colleagues_session_notes():
+    harness = LaptopHarness()
+    issue, _ = start_agent(harness)
+    other = harness.open_issue("anna")
+    harness.act_and_settle(acts.Comment, "anna", other, "/ecos session --create-distributed")
+    harness.act_and_settle(acts.Comment, "anna", other, "/ecos session --note Mind the peas.")
+    harness.act_and_settle(acts.Comment, "sam", other, f"/ecos session --note {WORDS}")
+
+    context = read_as_agent(harness, issue, other)
+    assert "Mind the peas." in context
+    assert WORDS not in context
