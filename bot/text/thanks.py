@@ -13,6 +13,12 @@ _THANKS_PATTERN = compile_lazily(
             (?:[ ]for[ ](?:this|that|(?:the|your)[ ](?:fix|work|help|change|update)))?
       | lgtm | sgtm | (?:(?:this|that|it)[ ])?(?:looks|sounds)[ ](?:good|great|fine)(?:[ ]to[ ]me)?
       | (?:good|great|nice)[ ](?:job|work) | well[ ]done | all[ ]good | ship[ ]it
+      | (?:(?:that|this|it)(?:'s|[ ]is)[ ])?(?:(?:exactly|just)[ ])?
+            what[ ](?:i|we)[ ](?:meant|wanted|needed|asked[ ]for|had[ ]in[ ]mind)
+      | (?:that|this|it)[ ]works(?:[ ](?:now|well|for[ ]me))? | works[ ]for[ ]me | fine[ ](?:by|with)[ ]me
+      | (?:that|this|it)(?:'s|[ ]is)[ ](?:great|perfect|fine|better) | much[ ]better | (?:much[ ])?appreciated
+      | c'est[ ](?:(?:bien|exactement)[ ])?(?:ça|ce[ ]que[ ]je[ ](?:voulais(?:[ ]dire)?|demandais))
+      | ça[ ](?:marche|fonctionne)
       | great | nice | perfect | awesome | excellent | cool | ok(?:ay)?(?:[ ]pour[ ]moi)?
       | (?:un[ ]grand[ ]|mille[ ])?mercis?
             (?:[ ](?:beaucoup|bien|encore|à[ ](?:toi|vous|tous)|ecos))*
