@@ -90,6 +90,11 @@ def _escape_template_value(value: object) -> Markdown:
     raise TypeError(f"a text shows words and numbers, not {value!r}")
 
 
+def _name_person_in_english(login: str) -> str:
+    """Return ``login``, unless it stands for the operator, whom readers would take for an account."""
+    return "whoever runs ecos" if login == OPERATOR_LOGIN else login
+
+
 def _name_person_in_french(login: str, *, starts_sentence: bool = False) -> str:
     """Return ``login``, unless it stands for the operator: that is an English word, and no account."""
     if login != OPERATOR_LOGIN:
@@ -119,6 +124,7 @@ def _get_environment() -> Environment:
     environment.filters["code"] = lambda words: Markdown(format_inline_code(words))  # noqa: S704 escaped here
     environment.filters["fact"] = get_fact
     environment.filters["commands"] = get_advice
+    environment.filters["who"] = _name_person_in_english
     environment.filters["person"] = _name_person_in_french
     environment.filters["account"] = _name_account_in_french
     return environment

@@ -84,7 +84,7 @@ def test_terminal_approval_tracks_the_plan_and_does_not_reveal_the_local_usernam
     assert world.get_item_id(plan) in find_master_issues(world.state)
     assert any("0 of 1 done" in said.body for said in world.list_own_comments(plan))
     issue = world.format_issue_name(world.filed()[0].at)
-    assert "approved by operator." in world.get_body(issue)
+    assert "approved by whoever runs ecos." in world.get_body(issue)
     assert "Familyname" not in world.tell("/ecos why", where=issue)
 
 
