@@ -10,7 +10,6 @@ from bot.features.agents.split_drafts.names import abridge_repositories
 from bot.features.agents.split_drafts.texts import TEXTS
 from bot.text.earlier_wording import update_wording
 from bot.text.escape import format_code_block
-from bot.text.templates import Markdown
 
 _MERMAID_GRAPH = re.compile(r"^```mermaid\n.*?^```\n+(?:<sub>[^\n]*</sub>\n+)?", re.MULTILINE | re.DOTALL)
 """Matches a Mermaid graph in a draft, together with its caption."""
@@ -62,8 +61,11 @@ def _strip_repetitions(details: str) -> str:
 def _strip_repeated_fields(block: re.Match[str]) -> str:
     fields, _, body = block["content"].partition("\n\n")
     language = comment.find_block_language(fields)
-    other_fields = (_explain_field(field, language) for field in fields.split("\n") if not _is_repeated(field))
-    return format_code_block("\n".join((*other_fields, "", body)).strip())
+    explained = [(field, _explain_field(field, language)) for field in fields.split("\n") if not _is_repeated(field)]
+    sentences = (sentence for _, sentence in explained if sentence)
+    other_fields = (field for field, sentence in explained if not sentence)
+    # Inside the block, a sentence of ecos would pass for the issue's text.
+    return "\n\n".join((*sentences, format_code_block("\n".join((*other_fields, "", body)).strip())))
 
 
 def _is_repeated(field: str) -> bool:
@@ -79,15 +81,15 @@ def _is_repeated(field: str) -> bool:
 
 
 def _explain_field(field: str, language: Language) -> str:
-    """Return a sentence in place of a field whose name says too little, and any other field as it is."""
+    """Return a sentence in place of a field whose name says too little, and nothing for any other."""
     name, _, value = field.partition(": ")
     match comment.identify_field(name):
         case "passages":
-            return TEXTS[language].field_passages(lines=Markdown(value))
+            return TEXTS[language].field_passages(lines=value)
         case "overwrite":
-            return TEXTS[language].field_overwrite(version=Markdown(value))
+            return TEXTS[language].field_overwrite(version=value)
         case _:
-            return field
+            return ""
 
 
 def _show_markdown_part(markdown: str) -> None:

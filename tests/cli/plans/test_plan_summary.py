@@ -203,6 +203,7 @@ def test_printed_proposal_explains_passages_and_overwrite(fields, sentences, cap
     printed = capsys.readouterr().out
     assert all(sentence in printed for sentence in sentences)
     assert not re.search("passages:|overwrite:|écraser:", printed)
+    assert all(sentence in printed.partition("```")[0] for sentence in sentences)
 
 
 @pytest.mark.usefixtures("terminal")
