@@ -14,6 +14,7 @@ from bot.cli.plans.sections import format_item, format_reasons, format_section
 from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.oversight.review.builder import describe_review
 from bot.features.oversight.review.data import (
+    FollowedFeedback,
     IssueReview,
     MergeProgress,
     PassConditions,
@@ -21,6 +22,7 @@ from bot.features.oversight.review.data import (
     PushedCommitReview,
     Review,
 )
+from bot.features.oversight.review.followed_feedback import map_followed_feedback
 from bot.features.oversight.review.groups import remove_from_groups
 from bot.features.oversight.review.plan_command import SHORT_SHA_LENGTH
 from bot.features.oversight.review.sections import SectionKind, list_sections
@@ -36,6 +38,7 @@ from bot.findings.detail import FindingDetail
 from bot.findings.finding import Finding
 from bot.findings.kinds import FindingKind, Verdict
 from bot.findings.wording import WordedVerdict, word_finding
+from bot.github.writes.check_run import TESTS_CHECK_NAME
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.why.bot_report import BotReport
@@ -53,6 +56,7 @@ def fetch_current_review(
     """Describe the review of ``item``. A running bot asks GitHub for its checks, and predicts its merge."""
     live = read_live_facts(report)
     review = describe_review(item, audience, audience.language, live)
+    _add_feedback(review, map_followed_feedback(item, None, audience))
     if report is STOPPED_BOT_REPORT or len(review.pull_requests) > MAX_UNPACED_PULLS:
         return review, None
     pulls = tuple(f"{row.item.repository}#{row.item.number}" for row in review.pull_requests)
@@ -76,11 +80,19 @@ def describe_judged_review(
     observed += (from_plain(ObservedFinding, finding) for finding in judged.findings)
     scope = foresee_scope(item, prediction or predict_from_state(item, audience), audience, observed, comments)
     review = describe_review(item, audience, audience.language, live, prediction, scope=scope)
+    _add_feedback(review, map_followed_feedback(item, comments, audience))
     for row in review.pull_requests:
         row.checks = summaries[f"{row.item.repository}#{row.item.number}"] or row.checks
     moved = {row.item for row in review.pull_requests if row.checks.judged_head not in (None, row.head)}
     review.equal_diffs = remove_from_groups(review.equal_diffs, moved)
     return review, prediction
+
+
+def _add_feedback(review: Review, feedback_by_commit: Mapping[str, Sequence[FollowedFeedback]]) -> None:
+    for pull in review.pull_requests:
+        for issue in pull.issues:
+            for pushed in issue.deliveries:
+                pushed.feedback = feedback_by_commit.get(pushed.commit, ())
 
 
 def show_review(document: object) -> None:
@@ -155,7 +167,10 @@ def _describe_pull(pull: PullReview) -> Iterator[str]:
 
 
 def _describe_checks_and_state(pull: PullReview) -> Iterator[str]:
-    yield f"  Checks: {describe_checks(pull.checks)}"
+    if pull.own_check:
+        yield f"  {TESTS_CHECK_NAME}: {pull.own_check}"
+    if not pull.own_check or _list_check_results(pull.checks):
+        yield f"  {'Other checks' if pull.own_check else 'Checks'}: {describe_checks(pull.checks)}"
     yield from describe_pull_state(pull)
 
 
@@ -221,6 +236,12 @@ def _describe_merge(merge: MergeProgress, name: str) -> str:
 
 
 def describe_checks(checks: CheckSummary) -> str:
+    if results := _list_check_results(checks):
+        return ", ".join(results)
+    return "none from CI" if checks.judged_head else "none known (GitHub was not asked)"
+
+
+def _list_check_results(checks: CheckSummary) -> list[str]:
     results = [*map(_describe_failed_check, checks.failed)]
     results += (f"{name} is running" for name in checks.running)
     results += (f"{name} was skipped" for name in checks.skipped)
@@ -231,9 +252,7 @@ def describe_checks(checks: CheckSummary) -> str:
     if checks.passed:
         caveat = "" if checks.judged_head else " (GitHub was not asked for others)"
         results.append(f"{checks.passed} passed{caveat}")
-    if results:
-        return ", ".join(results)
-    return "none from CI" if checks.judged_head else "none known (GitHub was not asked)"
+    return results
 
 
 def _describe_failed_check(check: FailedCheckRow) -> str:
@@ -252,6 +271,9 @@ def _describe_pushed_commit(pushed: PushedCommitReview) -> Iterator[str]:
     if pushed.redone:
         warning += " (the issue was done again later)"
     yield f"    {kind} {pushed.commit[:SHORT_SHA_LENGTH]}{warning}"
+    for feedback in pushed.feedback:
+        yield f"      Feedback from {_name_person(feedback.by or 'an unknown account')}:"
+        yield from (f"      > {line}" for line in feedback.text.splitlines())
     if pushed.agent_summary and not pushed.has_outdated_summary:
         yield "      The agent says:"
         yield from (f"      > {line}" for line in pushed.agent_summary.splitlines())

@@ -8,6 +8,7 @@ from functools import partial
 
 from bot.basics.vocabulary import IssueId, Language, RepoId
 from bot.features.agents.batches.left_out import describe_left_out_repositories
+from bot.features.agents.runs.head_tests.check import build_tests_check
 from bot.features.agents.runs.plan_review.report import describe_plan_review
 from bot.features.agents.runs.texts import describe_awaited_push
 from bot.features.agents.runs.turns.finder import TurnFinder
@@ -277,6 +278,7 @@ def _describe_pull(
     is_stopped = step in explained.sequence.stopped
     stop = explain_stop(pull, explained, audience, language) if is_stopped else None
     issues = _list_issues_of_pull(pull, audience)
+    own_check = build_tests_check(pull, audience)
     strip_markup = partial(strip_markdown, keeps_backticks=keeps_backticks)
     return PullReview(
         item=name_item(pull, audience),
@@ -294,6 +296,7 @@ def _describe_pull(
         ],
         side_branch=goes_into_side_branch(pull, state),
         checks=summarize_stored_checks(pull, audience),
+        own_check=own_check.title if own_check and own_check.commit == head else "",
         stopped=is_stopped,
         left_out=strip_markup(stop) if stop else None,
         waits_for=[_describe_dependency(wait, audience) for wait in step.waits],

@@ -89,6 +89,8 @@ class PushedCommitReview:
     proof: CommitProof | None
     remarks: list[FindingDetail]
     """The numbers of tests and the review of ``proof``, in words."""
+    feedback: Sequence[FollowedFeedback] = ()
+    """What its agent was asked, beyond the issue. Only the terminal's review has it."""
 
 
 @dataclass(kw_only=True)
@@ -155,6 +157,8 @@ class PullReview:
     pin_commits: list[PinCommit]
     side_branch: bool
     checks: CheckSummary
+    own_check: str = ""
+    """What ``ecos / tests`` says of its head, or empty if it has no such check."""
     stopped: bool
     """Whether it cannot merge yet."""
     left_out: str | None
@@ -239,6 +243,13 @@ class UnchangedAnswer(Record, kw_only=True):
     agent_reply: str
     command: str
     """The command with which a person insists."""
+
+
+class FollowedFeedback(Record):
+    """What ``by`` has written to the agent that made a commit."""
+
+    by: str
+    text: str
 
 
 class UnseenImage(Record):

@@ -104,9 +104,15 @@ def test_brief_lists_the_pull_request_if_no_runner_takes_its_test():
 
 def test_plan_does_not_deny_the_check_of_ecos():
     harness = OwnPullHarness()
+    harness.plan = PULL
     harness.open_pull()
-    report(harness, take_job(harness))
+    job = take_job(harness)
+    assert "ecos / tests: A runner is to test this commit." in read_terminal(harness)[Surface.WHOLE_PLAN]
+    report(harness, job)
 
+    printed = read_terminal(harness)[Surface.WHOLE_PLAN]
+    assert "ecos / tests: The tests pass." in printed
+    assert "none from CI" not in printed
     assert describe_checks(harness.ask(JudgeChecks((PULL,))).summaries[0]) == "none from CI"
 
 
