@@ -68,7 +68,7 @@ def list_entry_controls(entry: Entry, viewer: Viewer) -> list[Control]:
             return [_build_control(Operation.CLOSE_ON_GITHUB, item, viewer)]
         case NeedKind.RECURRING_CHANGE:
             return [_build_control(Operation.END_RECURRING_CHANGE, item, viewer)]
-        case NeedKind.STALLED:
+        case NeedKind.STALLED | NeedKind.REQUEST:
             return [*iter_turn_controls(entry.turns[0], viewer)]
         case _:
             return []

@@ -43,6 +43,8 @@ class RunnerEvent:
     """The kind of event. ``started`` means that the agent's process is alive."""
     item: str | None = None
     attempt: int | None = None
+    counted_attempt: int | None = None
+    """With ``claimed``, its number among the attempts that count against their limit. A repair has none."""
     ending: AgentAttemptEnding | None = None
     local_file: str = ""
     """The local file for whose lack the attempt has ended."""

@@ -91,6 +91,8 @@ class Allow(Arguments, frozen=True):
 class AllowResult(Struct, frozen=True):
     requesters: tuple[str, ...] = ()
     """The people whose requests had waited there."""
+    connected_profiles: tuple[str, ...] = ()
+    """The profiles for which all of these had waited, and whose runners are there to go on with them."""
 
 
 def advise_naming(profile: str, requesters: Sequence[str]) -> str:

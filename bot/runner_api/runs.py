@@ -207,6 +207,8 @@ class AttemptSpec(Struct, frozen=True, kw_only=True, rename={"repair_number": "t
     url: str
     language: str
     attempt: int
+    counted_attempt: int = 0
+    """Its number among the attempts that count against the limit ``attempts``, or 0 for a repair."""
     repair_number: int = 0
     """Above 0 if the attempt repairs ``pull_request``, for the reasons in ``needs_repair``."""
     token: int = 0

@@ -33,7 +33,7 @@ def _list_requests_of_others(item: IssueId, kind: RequestKind, state: State) -> 
 def may_be_edited_by_others(item: IssueId, comment_created_at: Instant, state: State) -> bool:
     """Return whether another person may have edited a comment. ecos records when they did so, but not in which."""
     requests = _list_requests_of_others(item, RequestKind.FEEDBACK, state)
-    return any(request.at >= comment_created_at for request in requests)
+    return any(request.at >= comment_created_at for request in requests if request.comment is None)
 
 
 def is_copy_of_given_plan(plan: IssueId, state: State, get_text: TextLookup) -> bool:

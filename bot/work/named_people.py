@@ -42,6 +42,10 @@ class NamedPeople(Record):
     def describe_wait(self, unallowed: Sequence[WorkRequest], profile: str) -> RequestWait:
         """Describe the wait for the newest of ``unallowed``. Whoever allows that at its item allows the others too."""
         newest = max(reversed(unallowed), key=lambda request: request.at)
+        with_words = [row for row in unallowed if row.kind.has_words and row.item.repo == newest.item.repo]
+        # One comment may be noted twice: on arrival, and by an attempt.
+        same = (row for row in with_words if (row.by.id, row.at, row.item) == (newest.by.id, newest.at, newest.item))
+        earlier = {(row.by.id, row.at) for row in with_words} - {(newest.by.id, newest.at)}
         own = [self.account.login] if self.account else []
         # A bot allows nothing.
         logins = (login for login in dict.fromkeys((*own, *self.logins)) if not login.endswith("[bot]"))
@@ -54,4 +58,6 @@ class NamedPeople(Record):
             logins=tuple(logins),
             includes_writers=self.includes_writers,
             names_others=bool(self.logins or self.includes_writers),
+            comment=next((row.comment for row in same if row.comment), None),
+            earlier_count=len(earlier),
         )

@@ -11,13 +11,20 @@ from bot.record.link import Provenance
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import PLAN_APPROVERS, find_current_approval
 from bot.state.feature_tables.batches import BATCH_ISSUES
-from bot.state.feature_tables.consent import NOTED_REQUESTS, WORK_CONSENTS, Consent, RequestKind, WorkRequest
+from bot.state.feature_tables.consent import (
+    NOTED_REQUESTS,
+    WORK_CONSENTS,
+    Consent,
+    RequestComment,
+    RequestKind,
+    WorkRequest,
+)
 from bot.state.feature_tables.holds import find_unsettled_question
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.plan_feedback import PLAN_FEEDBACK
 from bot.state.feature_tables.recurring_changes import RECURRING_CHANGES, RecurringChange
 from bot.state.feature_tables.repair_causes import list_open_repair_requests
-from bot.state.feature_tables.repairs import is_agent_pull
+from bot.state.feature_tables.repairs import Request, is_agent_pull
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, find_script, lacks_required_label
 from bot.state.model import State
 from bot.work.graph import find_reachable
@@ -40,15 +47,27 @@ def list_attempt_requests(issue: IssueId, pull: IssueId | None, work: WorkModel)
     ]
     question = find_unsettled_question(issue, state)
     if question and (answer := question.answer) and answer.author:
-        requests.append(_build_request(RequestKind.ANSWER, answer.author, answer.at, issue, state))
+        request = _build_request(RequestKind.ANSWER, answer.author, answer.at, issue, state)
+        requests.append(
+            replace(request, comment=RequestComment(answer.comment, answer.text) if answer.comment else None)
+        )
     if pull:
         requests += (
-            _build_request(RequestKind.FEEDBACK, asker, repair.written, pull, state)
+            replace(
+                _build_request(RequestKind.FEEDBACK, asker, repair.written, pull, state),
+                comment=_find_comment(repair, pull),
+            )
             for repair in list_open_repair_requests(pull, state)
             if (asker := repair.asker)
         )
         requests += _list_noted(pull, state, RequestKind.FEEDBACK, RequestKind.RESUME)
     return requests
+
+
+def _find_comment(repair: Request, pull: IssueId) -> RequestComment | None:
+    """Return the comment or review that asks for ``repair``, if it is on ``pull``. Other threads have other readers."""
+    comment = repair.review or (repair.comment if repair.thread in (None, pull) else None)
+    return RequestComment(comment, repair.text or (repair.wish and repair.wish.words.text)) if comment else None
 
 
 def list_test_requests(pull: IssueId, state: State, asked: tuple[Actor, Instant] | None = None) -> list[WorkRequest]:

@@ -284,8 +284,10 @@ async def _open_runner(
             request = await _build_work_request(parts, options, name)
             if request.plan and options.together is not None:
                 await parts.bot.call(TOGETHER, runs.Together(request.plan, options.together))
-            if not (_has_agent_token(environment) or profile.script):
-                await request_work(parts, request)
+            is_operators_agent = not (_has_agent_token(environment) or profile.script)
+            if is_operators_agent and await request_work(parts, request) and options.once:
+                tell(f"The runner of {profile.name} that is already running goes on with it.")
+                raise click.exceptions.Exit(EXIT_OK)
             runner = AgentRunner(parts, request, once=options.once)
             apply_profile = partial(_change_profile, runner, options, name)
             # The saved settings may name the reviewer.

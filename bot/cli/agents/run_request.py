@@ -19,23 +19,30 @@ from bot.text.hidden_markup.removal import strip_hidden_markup
 from bot.text.hidden_text import strip_hidden_text
 
 
-async def request_work(parts: RunnerParts, request: runs.Next) -> None:
-    """Allow work on the named item. Let an issue start without a label, or offer to label the issues of a plan."""
+async def request_work(parts: RunnerParts, request: runs.Next) -> bool:
+    """Allow work on the named item. Let an issue start without a label, or offer to label the issues of a plan.
+
+    Return whether another runner of this profile was waiting for that consent, and so goes on with the work.
+    """
     if request.issue:
         await _request_issue(parts, request.issue)
     elif request.plan:
         await _offer_labels(parts, request.plan)
-    if named_item := request.issue or request.plan:
-        await _allow_work(parts, named_item)
+    named_item = request.issue or request.plan
+    return bool(named_item and await _allow_work(parts, named_item, request.profile))
 
 
-async def _allow_work(parts: RunnerParts, named_item: str) -> None:
+async def _allow_work(parts: RunnerParts, named_item: str, profile: str) -> bool:
     """Allow what others have asked for at ``named_item``, except the texts that the operator has not approved."""
     issues = (await parts.bot.call(INSPECT, Inspect(named_item))).issues
     approved = [issue.item for issue in issues if issue.unapproved is None]
+    has_waiting_runner = False
     for item in [named_item] if len(approved) == len(issues) else approved:
-        if requesters := (await parts.bot.call(ALLOW, Allow(item))).requesters:
-            print_safe_text(f"Allowed what {', '.join(requesters)} asked for in {item}.", err=True)
+        allowed = await parts.bot.call(ALLOW, Allow(item))
+        if allowed.requesters:
+            print_safe_text(f"Allowed what {', '.join(allowed.requesters)} asked for in {item}.", err=True)
+        has_waiting_runner |= profile in allowed.connected_profiles
+    return has_waiting_runner
 
 
 async def describe_questions(parts: RunnerParts, request: runs.Next) -> str:

@@ -25,6 +25,8 @@ from bot.runner.attempt.executor import AttemptExecutor
 from bot.runner.parts import RunnerEvent
 from bot.runner.slots import AgentRunner
 from bot.runner_api.preflight.reported_causes import ReportedCauses
+from bot.runner_api.runs import AttemptSpec
+from bot.state.feature_tables.repairs import RepairReason
 from bot.system.tasks import cancel_and_wait
 from bot.system.terminal import substitute_program_name
 from bot.text.advice import get_fact
@@ -70,8 +72,9 @@ def _format_event(event: RunnerEvent) -> str:
     detail = _COMMAND_BREAK.join(map(collapse_whitespace, _BEFORE_COMMAND.split(event.detail)))
     if event.event in ("idle", "notice"):
         return f"{clock_time}  {substitute_program_name(localize_times(detail))}"
+    work = f"attempt {event.counted_attempt}" if event.counted_attempt else "work on its pull request"
     description = {
-        "claimed": f"attempt {event.attempt} begins" + (f", since {detail}" if detail else ""),
+        "claimed": f"{work} begins" + (f", since {detail}" if detail else ""),
         "resumed": "its attempt is resumed",
         "started": detail or "the agent started",
         "ended": detail,
@@ -143,9 +146,15 @@ def _format_attempt_row(attempt: AttemptExecutor) -> tuple[str, ...]:
     (minutes, seconds) = divmod(int(time.monotonic() - attempt.started_at), 60)
     return (
         spec.item.partition("/")[2],
-        f"{spec.attempt} (repair)" if spec.repair_number else str(spec.attempt),
+        _name_attempt(spec),
         attempt.claim.activity,
         f"{minutes}:{seconds:02}",
         f"${attempt.claim.dollars_spent:.2f}" if attempt.claim.dollars_spent else "",
         wait or attempt.claim.progress.line[:300] or spec.title,
     )
+
+
+def _name_attempt(spec: AttemptSpec) -> str:
+    if not spec.repair_number:
+        return str(spec.counted_attempt)
+    return "retest" if spec.needs_repair == (RepairReason.DEPENDENCY_CHANGED,) and not spec.tries_pins else "repair"

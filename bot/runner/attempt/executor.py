@@ -120,7 +120,8 @@ class AttemptExecutor:
         why = " and ".join(words for reason, words in _WORDS_BY_REPAIR.items() if reason in self.spec.needs_repair)
         if self.spec.tries_pins:
             why = "it fails once its pins have moved"
-        self.claim.report_event(RunnerEvent(event="resumed" if self.spec.resumed else "claimed", detail=why))
+        event = RunnerEvent(event="resumed" if self.spec.resumed else "claimed", detail=why)
+        self.claim.report_event(replace(event, counted_attempt=self.spec.counted_attempt or None))
         work_task = asyncio.create_task(self._run_with_issue_lock())
         renewal_task = asyncio.create_task(self.claim.renew_forever())
         transcript_task = asyncio.create_task(self.claim.transcript.send_forever())

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from enum import StrEnum
 
 from bot.basics.record import Record
-from bot.basics.vocabulary import Index, Instant, IssueId
+from bot.basics.vocabulary import CommentId, Index, Instant, IssueId, TextId
 from bot.record.kind import Fact, kind
 from bot.record.log_text import LogFormatter
 from bot.record.snapshots import Actor
@@ -46,6 +46,13 @@ class RequestKind(StrEnum):
         return self in (RequestKind.EDIT, RequestKind.FEEDBACK, RequestKind.ANSWER)
 
 
+class RequestComment(Record):
+    """The comment or review with which a request was made, in the thread of the request's item."""
+
+    id: CommentId
+    text: TextId | None
+
+
 class WorkRequest(Record):
     """Something that ``by`` has done at ``item``. A runner acts on it only for a person whom its user has named."""
 
@@ -57,6 +64,11 @@ class WorkRequest(Record):
     """For a push to a pull request, the newest commit that ecos knew. The request ends when that changes."""
     allowed_by: tuple[Actor, ...] = ()
     """Who else has allowed it. This is found anew each time, and is not stored."""
+    comment: RequestComment | None = None
+
+    @property
+    def comment_id(self) -> CommentId | None:
+        return self.comment.id if self.comment else None
 
     @property
     def people(self) -> tuple[Actor, ...]:
@@ -90,6 +102,9 @@ class RequestWait(Record):
     """Whether the profile names anybody at all."""
     is_over: bool = False
     """Whether no runner is held up by it now. It is kept so that its thread is told only once."""
+    comment: RequestComment | None = None
+    earlier_count: int = 0
+    """How many earlier requests with words for the agent are allowed along with it."""
 
     def names(self, person: Actor) -> bool:
         """Return whether ``person`` is known to be one of those whom it waits for."""
@@ -126,7 +141,12 @@ class RequestNoted(Fact):
         for earlier in NOTED_REQUESTS.of(branch).get(self.item, ()):
             # A label is there, and work goes on, because of whoever has asked for that last.
             is_by_same = earlier.by.id == request.by.id or request.kind in (RequestKind.START, RequestKind.RESUME)
-            if (earlier.kind, earlier.item) != (request.kind, request.item) or not is_by_same:
+            is_alike = (earlier.kind, earlier.item, earlier.comment_id) == (
+                request.kind,
+                request.item,
+                request.comment_id,
+            )
+            if not (is_alike and is_by_same):
                 kept.append(earlier)
             elif earlier.at > request.at and earlier.head == request.head:
                 request = earlier
@@ -137,8 +157,25 @@ class RequestNoted(Fact):
         return f"work on {log.format_item(self.item)} involves a request of {person}: {self.request.kind}"
 
 
+@kind("comment-withdrawn")
+class CommentWithdrawn(Fact):
+    """The ``comment`` that was noted as a request at ``item`` is deleted. What an attempt has noted of it stays."""
+
+    item: IssueId
+    comment: CommentId
+
+    def fold(self, branch: State, index: Index, now: Instant) -> None:
+        noted = NOTED_REQUESTS.of(branch).get(self.item, ())
+        NOTED_REQUESTS.put(branch, self.item, tuple(row for row in noted if row.comment_id != self.comment), index)
+
+    def describe(self, log: LogFormatter) -> str:
+        return f"a deleted comment no longer holds up work on {log.format_item(self.item)}"
+
+
 NOTED_REQUESTS = FeatureTable("noted-requests", IssueId, tuple[WorkRequest, ...])
-"""For each item, each person's last label, edit, comment and push that its work involves."""
+"""For each item, each person's last label, edit, comment and push that its work involves, and each comment that was
+noted on arrival.
+"""
 WORK_CONSENTS = FeatureTable("work-consents", IssueId, tuple[Consent, ...])
 """Each person's last consents to an item. Like an approval, they do not move with a transferred issue."""
 REQUEST_WAITS = FeatureTable("request-waits", IssueId, RequestWait)
@@ -152,7 +189,9 @@ def find_request_wait(item: IssueId, state: State) -> RequestWait | None:
 
 def list_unnoted_requests(item: IssueId, requests: Iterable[WorkRequest], state: State) -> tuple[WorkRequest, ...]:
     """List the ``requests`` that are newer than what is noted of their people at ``item``."""
-    noted = {(row.kind, row.by.id, row.item, row.head): row.at for row in NOTED_REQUESTS.of(state).get(item, ())}
+    # A row with a comment ends when that is deleted, although an attempt may have read it by then.
+    lasting = (row for row in NOTED_REQUESTS.of(state).get(item, ()) if row.comment is None)
+    noted = {(row.kind, row.by.id, row.item, row.head): row.at for row in lasting}
     return tuple(
         request
         for request in requests

@@ -27,7 +27,7 @@ from bot.state.feature_tables.attempts import AGENT_RUNS, BUDGET_EXHAUSTED_NEEDS
 from bot.state.feature_tables.holds import QuestionAnswer
 from bot.state.feature_tables.merges import is_awaiting_merge
 from bot.state.feature_tables.repair_causes import find_issue_for_repair, list_postponed_requests
-from bot.state.feature_tables.repairs import RepairState
+from bot.state.feature_tables.repairs import RepairReason, RepairState
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.work.graph import find_reachable
@@ -38,6 +38,14 @@ from bot.work.stops import find_stopped_plan, has_own_stop
 def is_agent_at_work(issue: IssueId, state: State) -> bool:
     run = AGENT_RUNS.of(state).get(issue)
     return run is not None and run.is_running and not run.is_scripted
+
+
+def build_feedback_reply(issue: IssueId, state: State) -> FeedbackNoted:
+    """Return the reply that says when an agent gets the feedback on ``issue``."""
+    if not is_agent_at_work(issue, state):
+        return FeedbackNoted(issue, is_at_work=False)
+    is_being_tested = AGENT_RUNS.of(state)[issue].attempts[-1].repairs == (RepairReason.DEPENDENCY_CHANGED,)
+    return FeedbackNoted(issue, is_at_work=True, is_being_tested=is_being_tested)
 
 
 def admit_request(
@@ -68,7 +76,7 @@ def admit_request(
         situation = situation.with_facts_applied(given)
     with_request = situation.with_facts_applied(count_facts).known
     if is_agent_at_work(issue, state) and request not in list_postponed_requests(pull, issue, with_request):
-        reply = reply or FeedbackNoted(issue, is_at_work=True)
+        reply = reply or build_feedback_reply(issue, state)
     answer = end_waits(issue, reply, situation, login=login, readers=readers)
     return replace(answer, facts=(*count_facts, *answer.facts))
 

@@ -15,9 +15,13 @@ from bot.commands.canonical import format_item_argument as item_words
 from bot.commands.command import Command, CommandText
 from bot.commands.command_spec import CommandGroup, CommandSpec
 from bot.features.agents.claims.of_repairs.facts import RepairNoted
-from bot.features.agents.repairs.admission import admit_request, end_waits, is_agent_at_work, list_request_read_keys
+from bot.features.agents.repairs.admission import (
+    admit_request,
+    build_feedback_reply,
+    end_waits,
+    list_request_read_keys,
+)
 from bot.features.agents.repairs.messages import (
-    FeedbackNoted,
     RepairRefused,
     ScriptRunsAgain,
     list_candidate_pulls,
@@ -307,7 +311,7 @@ def _handle_early_feedback(command: Repair, issue: IssueId, speaker: Speaker, si
     if speaker.was_answered:  # It was kept before a restore.
         return CommandAnswer(None)
     readers = speaker.repository.id if speaker.repository else None
-    reply = FeedbackNoted(issue, is_at_work=is_agent_at_work(issue, situation.known))
+    reply = build_feedback_reply(issue, situation.known)
     answer = end_waits(issue, reply, situation, login=speaker.provenance.login, readers=readers)
     run = AGENT_RUNS.of(situation.known).get(issue)
     is_typed = situation.observed.details.get(PlanFeedbackTyped) is not None

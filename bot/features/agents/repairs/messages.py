@@ -66,10 +66,14 @@ class FeedbackNoted(Message):
     item: IssueId
     is_at_work: bool
     """Whether an attempt runs, whose work that agent will go on from."""
+    is_being_tested: bool = False
+    """Whether that attempt is only to run the tests again."""
 
     def render(self, audience: Audience) -> str:
         name = audience.render_item_link(self.item) if audience.can_see_item(self.item) else ""
-        return TEXTS[audience.language].noted(name=name, is_at_work=self.is_at_work)
+        return TEXTS[audience.language].noted(
+            name=name, is_at_work=self.is_at_work, is_being_tested=self.is_being_tested
+        )
 
 
 @kind("script-runs-again")

@@ -120,7 +120,7 @@ def _describe_item_entry(entry: Entry, audience: Audience, language: Language, b
         name = str(audience.render_short_name(_find_run_target(entry.turns[0].item, audience)))
         text = texts.repair(item=item, name=name, profile=entry.turns[0].profile, is_sandbox=state.is_sandbox)
         text = leave_to_machine_owner(text, audience, language)
-    elif entry.rule is NeedKind.STALLED:
+    elif entry.rule in (NeedKind.STALLED, NeedKind.REQUEST):
         text = describe_equal_turns(entry.turns, audience, language)
     elif entry.rule is NeedKind.RECURRING_CHANGE:
         text = describe_trouble(entry.item, audience, language)

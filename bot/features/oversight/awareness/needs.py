@@ -64,6 +64,8 @@ class NeedKind(StrEnum):
     MANUAL_STEP = "manual-step"
     STALLED = "stalled"
     """Agents' work waits for a person, for a cause that no other kind reports."""
+    REQUEST = "request"
+    """Somebody for whom no runner works has asked for something, and a person must allow that."""
     REPAIR = "repair"
     PIN = "pin"
     REVIEW = "review"
@@ -233,7 +235,7 @@ def _find_waiting_requests(audience: Audience, within: Collection[IssueId] | Non
         if audience.can_see_item(wait.item) and (within is None or wait.item in within):
             turn = Turn(wait.item, TurnCause.NOT_ALLOWED, profile=wait.profile, wait=wait)
             key = _build_entry_key(NeedKind.STALLED, turn.cause, wait.item, wait.at)
-            yield Entry(key, NeedKind.STALLED, wait.item, wait.at, turns=(turn,))
+            yield Entry(key, NeedKind.REQUEST, wait.item, wait.at, turns=(turn,))
 
 
 def _find_untaken_jobs(pulls: Collection[IssueId], audience: Audience) -> Iterator[Entry]:

@@ -265,6 +265,19 @@ def test_push_to_a_dependency_during_the_dependents_first_attempt_triggers_a_ret
     assert crew.next().job is None
 
 
+def test_feedback_during_a_retest_speaks_of_no_agent_and_the_retest_is_no_counted_attempt():
+    crew, second, third = join_chain()
+    crew.comment_and_settle("anna", second, "/ecos repair")
+    crew.join(crew.job())
+    crew.settle()
+    retest = crew.job()
+    assert (retest.needs_repair, retest.attempt, retest.counted_attempt) == (("dependency-changed",), 2, 0)
+
+    crew.comment_and_settle("anna", third, "/ecos repair list it in the docs")
+
+    assert any("The repair starts after the running tests" in text for text in crew.list_reply_texts(third))
+
+
 def test_repeated_test_failures_after_a_dependency_change_ask_a_person_for_help():
     crew, second, third = join_chain()
     crew.comment_and_settle("anna", second, "/ecos repair")

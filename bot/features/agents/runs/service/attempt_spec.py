@@ -107,6 +107,7 @@ def add_attempt_to_spec(
         is_redone=not booking.is_repair and booking.item in REMOVED_WORK.of(state),
         earlier_push=_describe_earlier_push(caller, booking),
         attempt=attempt.number,
+        counted_attempt=0 if booking.is_repair else run.used.attempts + 1,
         repair_number=run.total.repairs + 1 if booking.is_repair else 0,
         token=booking.token,
         seconds=booking.time / 1000,

@@ -177,7 +177,7 @@ async def refuse_unallowed_words(caller: Caller, item: IssueId, people: NamedPeo
 
 
 def _explain_wait(caller: Caller, people: NamedPeople, item: IssueId, unallowed: Sequence[WorkRequest]) -> str:
-    audience = Audience(caller.state, caller.get_stored_text, caller.ports.pages)
+    audience = Audience(caller.state, lambda _: None, caller.ports.pages)  # An agent may read how an attempt ended.
     wait = people.describe_wait(unallowed, caller.holder.agent)
     return f"it {explain_request_wait(item, wait, audience, Language.ENGLISH)}".rstrip(".")
 

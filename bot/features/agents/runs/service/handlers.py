@@ -189,7 +189,16 @@ class RunService:
         call = build_consent_call(caller.resolve_item(params.item), DASHBOARD_OPERATOR, caller.build_work_model())
         waits = [wait for wait in list_request_waits(caller.state) if wait.item in (call.item, *call.parts)]
         await self._calls.submit_and_await_decision(call)
-        return AllowResult(tuple(sorted({wait.by.login or "an unknown account" for wait in waits})))
+        staying = {taker.agent for taker in self.jobs.board.takers if taker.stays}
+        runners = self.known_runners.list_connected(caller.state, caller.ports.now())
+        connected = {
+            runner.profile
+            for runner in runners
+            if waits and runner.profile in staying and not (runner.plan or runner.issue)
+            if all(wait.profile == runner.profile and runner.works_in(wait.item.repo) for wait in waits)
+        }
+        requesters = {wait.by.login or "an unknown account" for wait in waits}
+        return AllowResult(tuple(sorted(requesters)), tuple(sorted(connected)))
 
     async def check_pushes(self, caller: Caller, params: CheckPushes) -> str:
         return await consent.check_pushes(self._calls, await build_agent_caller(caller, params.profile), params)

@@ -28,7 +28,7 @@ from bot.runner_api import runs as types
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt, find_last_set_up_fault
 from bot.state.feature_tables.kept_workflows import KEPT_WORKFLOWS, find_unapproved_workflows
 from bot.state.feature_tables.repair_causes import list_flaw_names
-from bot.state.feature_tables.repairs import RepairReason, is_persons_pull
+from bot.state.feature_tables.repairs import RepairReason
 from bot.state.feature_tables.shared_runs import SHARED_RUNS, list_run_members
 from bot.state.feature_tables.taken import find_taken_reason
 from bot.work.graph import find_reachable
@@ -48,7 +48,7 @@ SKIP_REASON_TEXTS = {
     TurnCause.UNVOUCHED: "written by somebody without triage access (read it, then comment `/ecos approve-text`)",
     TurnCause.NO_LABEL: "without the label {label}",
     TurnCause.UNAPPROVED: "filed by ecos or an agent, and not approved (read it, then comment `/ecos approve-text`)",
-    TurnCause.NOT_ALLOWED: "asked for by somebody for whom this runner does not work (see `ecos brief`)",
+    TurnCause.NOT_ALLOWED: "waiting for you to allow somebody else's request (see `ecos brief`)",
     TurnCause.HIDDEN_RIGHTS: HIDDEN_RIGHTS_TEXT,
     TurnCause.NO_SKILL: "in need of other skills",
     TurnCause.DECLINED: "given up by this agent (`/ecos release` offers it again)",
@@ -305,7 +305,7 @@ class IssueSelector:
         fallback_text = "the plan has no open work" if self.plan else "no issue is open"
         if has_other_items and not self.plan:
             fallback_text = "no open issue is work for an agent"
-        if self.issue and is_persons_pull(self.issue, self._state):
+        if self.issue and self.issue in self._state.items and self._state.items[self.issue].is_open_pull:
             fallback_text = f"no repair of {caller.format_item_name(self.issue)} is due now"
         elif self.issue:
             fallback_text = f"{caller.format_item_name(self.issue)} is closed, or is no work for an agent"

@@ -19,6 +19,8 @@ from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.bookings import AttemptBooking, LimitSettings
+from bot.state.feature_tables.repair_causes import find_issue_for_repair
+from bot.state.feature_tables.repairs import is_agent_pull
 from bot.state.feature_tables.run_requests import find_script
 from bot.state.model import State
 from bot.text.skills import hash_label_as_skill
@@ -41,7 +43,7 @@ def describe_runner(caller: Caller, request: types.Next) -> Runner:
         profile=name,
         name=request.runner,
         plan=caller.resolve_item(request.plan) if request.plan else None,
-        issue=caller.resolve_item(request.issue) if request.issue else None,
+        issue=_find_item_to_claim(caller.resolve_item(request.issue), caller.state) if request.issue else None,
         repos=caller.works,
         visible_repos=caller.sees,
         skills=tuple(sorted(map(hash_label_as_skill, request.skills))),
@@ -51,6 +53,12 @@ def describe_runner(caller: Caller, request: types.Next) -> Runner:
         is_script=request.is_script,
         people=read_named_people(request.works_for),
     )
+
+
+def _find_item_to_claim(named: IssueId, state: State) -> IssueId:
+    """Return ``named``, unless it is an agent's pull request, whose repair is claimed at its issue."""
+    issue = find_issue_for_repair(named, state) if is_agent_pull(named, state) else None
+    return issue if issue and issue.repo == named.repo else named
 
 
 class RunnerSighting(Record):

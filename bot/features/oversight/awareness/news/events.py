@@ -95,7 +95,7 @@ def _convert_need(entry: Entry, work: OpenWork) -> Event | None:
     if _was_ordered_by_person(entry, work.state):
         return None
     return Event(
-        kind=entry.turns[0].cause.value if entry.rule is NeedKind.STALLED else entry.rule.value,
+        kind=entry.turns[0].cause.value if entry.rule in (NeedKind.STALLED, NeedKind.REQUEST) else entry.rule.value,
         keys=frozenset({entry.key}),
         item=entry.item,
         since=entry.since,

@@ -108,7 +108,7 @@ def _split_off_hidden_pulls(entry: Entry, state: State) -> Iterator[Entry]:
 
 def _split_stall_by_plan(entry: Entry, threads: Mapping[IssueId, IssueId]) -> Iterator[Entry]:
     """Give each plan that a stall holds up an entry of its own. The issues without a plan share one."""
-    if entry.rule is not NeedKind.STALLED:
+    if entry.rule not in (NeedKind.STALLED, NeedKind.REQUEST):
         yield entry
         return
     turns_by_plan = defaultdict[IssueId | None, list[Turn]](list)
