@@ -19,7 +19,8 @@ from bot.record.comment import CommentKind, make_comment_id
 from bot.record.inbound import Actor
 from bot.record.snapshots import GHOST, Branches
 
-_PAGE_SIZE_QUERY = (("per_page", "100"),)
+PAGE_SIZE = 100
+_PAGE_SIZE_QUERY = (("per_page", str(PAGE_SIZE)),)
 _OLDEST_FIRST = (("sort", "created"), ("direction", "asc"), *_PAGE_SIZE_QUERY)
 """The query that puts new entries last, so that they push no entry to another page."""
 

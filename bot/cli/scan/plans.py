@@ -46,7 +46,6 @@ MAX_ITEMS_PER_SCAN = 1_000
 """The most items that one scan of single plans reads. A plan with more needs a scan of its repositories."""
 MAX_PAGES_WITH_REVERTS = 5
 """In each repository, reverts are looked for on this many pages of the closed items that changed last."""
-ITEMS_PER_PAGE = 100
 
 
 class PlanReader:
@@ -279,7 +278,7 @@ class PlanReader:
 
 async def _fetch_recently_closed(work: RepositoryImport, since: Instant) -> dict[int, FetchedItem]:
     """Fetch the closed items of a repository that changed last, but not before ``since``, by their numbers."""
-    first = listing.build_recently_closed_call(work.installation, work.repository.snapshot.name, ITEMS_PER_PAGE)
+    first = listing.build_recently_closed_call(work.installation, work.repository.snapshot.name, listing.PAGE_SIZE)
     call: Call | None = listing.add_since_filter(first, since)
     items: dict[int, FetchedItem] = {}
     with suppress(NotOffered):

@@ -37,6 +37,8 @@ from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.imports import SCANS, Scan, make_scan_installation_id
 from bot.state.model import State
 from bot.state.repo_settings import list_all_aliases
+from bot.work.plan import find_contained_work
+from bot.work.status import WorkModel
 
 MAX_CONCURRENT_REPOSITORIES = 8
 """How many repositories are read at a time. The limit keeps the number of pages in memory small."""
@@ -177,7 +179,10 @@ class Scanner:
         for repo in to_update:
             if repo not in self.state.imports:
                 await self.submit_inbound(RescanAsked(IssueId(repo, 0), self._compute_rescan_start(repo)))
-        update_importers = [self._create_importer(repo) for repo in to_update if repo not in self.refused_lists]
+        counted = self._find_counted_closed_issues() if to_update else set()
+        update_importers = [
+            self._create_importer(repo, counted) for repo in to_update if repo not in self.refused_lists
+        ]
         await self._run_step_for_all(update_importers, self._import_items)
         await self._run_step_for_all(update_importers, self._finish_import)
         outside = sorted(self._find_external_items({*repos}) & known_items)
@@ -279,6 +284,18 @@ class Scanner:
             if link.relation is not Relation.RELATES or outside in find_listed_items(inside)
         }
 
+    def _find_counted_closed_issues(self) -> set[IssueId]:
+        """Return the closed issues that an open item contains or depends on. A pull request cannot be deleted."""
+        work = WorkModel(self.state, lambda _: True)
+        items = self.state.items
+        return {
+            other
+            for item in items.values()
+            if item.state is ItemState.OPEN and work.is_linked(item.id)
+            for other in (*find_contained_work(item.id, work), *work.get_neighbours(item.id).needs)
+            if other in items and items[other].kind is ItemKind.ISSUE and items[other].state is not ItemState.OPEN
+        }
+
     async def _check_still_visible(self, repo: RepoId) -> bool:
         """Return whether GitHub still shows ``repo``, and log its new name if it was renamed.
 
@@ -300,8 +317,8 @@ class Scanner:
         if fetched := await fetch_item_or_log_removal(work, item):
             await ImportEntryWriter(work).log_items([fetched if work.is_scan else replace(fetched, body=None)])
 
-    def _create_importer(self, repo: RepoId) -> Importer:
-        return Importer(self.build_import(repo), ListProgress())
+    def _create_importer(self, repo: RepoId, counted: Collection[IssueId] = ()) -> Importer:
+        return Importer(self.build_import(repo), ListProgress(), counted)
 
     async def _run_step_for_all(self, importers: list[Importer], step: Callable[[Importer], Awaitable[None]]) -> None:
         """Run ``step`` for each importer, a limited number at a time, and count the finished steps."""

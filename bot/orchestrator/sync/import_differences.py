@@ -34,18 +34,18 @@ GONE_STATUSES = (404, 410)
 
 
 async def log_removed_items_and_comments(
-    repo_import: RepositoryImport, since: Instant, listed: Mapping[int, FetchedItem]
+    repo_import: RepositoryImport, since: Instant, listed: Mapping[int, FetchedItem], counted: Collection[IssueId] = ()
 ) -> None:
     """Log the known items that are missing from ``listed``, and the deleted comments of items updated since ``since``.
 
     ``listed`` holds the items that GitHub lists, by number. Each missing item is fetched to confirm that it
-    is gone. Raise Outage if GitHub cannot answer now.
+    is gone. Of the closed items, a scan checks only the ``counted`` ones. Raise Outage if GitHub cannot answer now.
     """
     missing = [
         known_item.id
         for known_item in repo_import.state.items.values()
         if known_item.id.repo == repo_import.repo and known_item.id.number not in listed
-        if known_item.state is ItemState.OPEN or not repo_import.is_scan
+        if known_item.state is ItemState.OPEN or not repo_import.is_scan or known_item.id in counted
     ]
     for item in sorted(missing):
         await fetch_item_or_log_removal(repo_import, item)

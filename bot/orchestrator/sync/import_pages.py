@@ -5,10 +5,11 @@ items that it names. The log records which page is next, so an interrupted impor
 
 This module also imports what changed since a given time: while webhooks were lost for good, or since the last
 scan. In that case it reads only the comments that changed, but all items, since only a full list shows which
-items are gone. A scan leaves out closed items that did not change.
+items are gone. A scan leaves out closed items that did not change, unless open work depends on them.
 """
 
-from collections.abc import Awaitable, Callable, Sequence
+from bisect import bisect_left
+from collections.abc import Awaitable, Callable, Collection, Sequence
 from contextlib import suppress
 from copy import replace
 from functools import partial
@@ -17,7 +18,7 @@ from typing import Any
 from msgspec import Struct, field
 
 from bot.basics.errors import Outage
-from bot.basics.vocabulary import IssueId, ItemKind, Permission, RepoId
+from bot.basics.vocabulary import Instant, IssueId, ItemKind, ItemState, Permission, RepoId
 from bot.github import listing, reader
 from bot.github.limits import MINUTE
 from bot.github.native_relations import has_native_relation
@@ -71,9 +72,11 @@ class Importer:
     which is not read again.
     """
 
-    def __init__(self, repo_import: RepositoryImport, lists: ListProgress) -> None:
+    def __init__(self, repo_import: RepositoryImport, lists: ListProgress, counted: Collection[IssueId] = ()) -> None:
         self.repo_import = repo_import
         self.lists = lists
+        self._counted = counted
+        """The closed issues whose deletion or transfer a repeated scan must notice."""
         self.entry_writer = ImportEntryWriter(repo_import)
         if (progress := imports.get_import_progress(repo_import.state, repo_import.repo)) is not None:
             lists.read |= progress.finished_lists
@@ -91,9 +94,22 @@ class Importer:
         await self._import_list(
             "open issues", listing.build_items_call(repo_import.installation, name, "open"), self._import_item_page
         )
+        since = self._choose_start_of_closed_list(repo_import.changed)
         await self._import_list(
-            ITEM_LIST_NAME, listing.add_since_filter(closed_items_call, repo_import.changed), self._import_item_page
+            ITEM_LIST_NAME, listing.add_since_filter(closed_items_call, since), self._import_item_page
         )
+
+    def _choose_start_of_closed_list(self, changed: Instant) -> Instant:
+        """Return the start that takes the fewest requests. Each counted issue that the list lacks takes one."""
+        items = (item for item in self.repo_import.state.items.values() if item.id.repo == self.repo_import.repo)
+        closed = [item for item in items if item.state is not ItemState.OPEN]
+        times = sorted(item.updated_at for item in closed)
+        counted_times = sorted(item.updated_at for item in closed if item.id in self._counted)
+
+        def count_requests(since: Instant) -> int:
+            return (len(times) - bisect_left(times, since)) // listing.PAGE_SIZE + bisect_left(counted_times, since)
+
+        return min((changed, *(time for time in reversed(counted_times) if time < changed)), key=count_requests)
 
     async def resolve_links(self) -> None:
         """Read the repository's relations and texts, then the texts of other repositories that name its items."""
@@ -148,7 +164,7 @@ class Importer:
         repo_import = self.repo_import
         relations = RelationImporter(self.repo_import)
         if repo_import.changed is not None:
-            await log_removed_items_and_comments(repo_import, repo_import.changed, self.lists.items)
+            await log_removed_items_and_comments(repo_import, repo_import.changed, self.lists.items, self._counted)
             await relations.sync_changed_issues(self.lists.items.values(), repo_import.changed)
         elif (progress := imports.get_import_progress(repo_import.state, repo_import.repo)) is not None:
             await relations.sync_relations(progress.relatives)

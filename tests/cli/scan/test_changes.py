@@ -82,6 +82,29 @@ def test_rescan_finds_deleted_and_transferred_issues(run: InProcessCli, hub: Moc
     assert (found["items"], found["links"]) == (fresh["items"], fresh["links"])
 
 
+@pytest.mark.guard
+@pytest.mark.parametrize("act", [acts.DeleteIssue("anna", API, 8), acts.TransferIssue("anna", API, 8, WEB)], ids=type)
+@pytest.mark.parametrize("body", ["- [ ] #8\n- [ ] #6", mark_param_long("Depends on #8")])
+def test_rescan_finds_that_a_closed_issue_of_open_work_is_gone(
+    run: InProcessCli, hub: MockedGitHub, act: acts.Act, body: str
+) -> None:
+    hub.act(acts.EditIssue("anna", API, 1, body=body))
+    run.scan("octo/api")
+    hub.take_request_paths()
+    run.scan("octo/api")
+    assert not [path for path in hub.take_request_paths() if "/api/issues/8" in path]  # The list has it.
+    hub.act(act)
+
+    found = run.scan("octo/api")
+
+    assert not [link for link in collect_confirmed_links(found) if "api#8" in link]
+    if isinstance(act, acts.TransferIssue):
+        assert [link for link in collect_confirmed_links(found) if link.startswith("api#1 ") and link.endswith("web#4")]
+    else:
+        fresh = run.scan_into_new_folder("octo/api")
+        assert (found["items"], found["plans"]) == (fresh["items"], fresh["plans"])
+
+
 @pytest.mark.parametrize("act", [acts.CloseIssue("anna", LIB, 1), acts.DeleteIssue("anna", LIB, 1)], ids=type)
 def test_rescan_finds_closed_or_deleted_blocker_in_another_repository(
     run: InProcessCli, hub: MockedGitHub, act: acts.Act
