@@ -131,7 +131,7 @@ def test_guessed_dependency_is_suggested_and_fails_gate_only_after_confirmation(
     assert gate.passes(pull)
     assert "`/ecos confirm WAZAA#31 as depends-on`" in gate.summary(pull)
     gate.comment_and_settle("anna", pull, "/ecos status")
-    command = f"/ecos confirm WAZAA#31 as depends-on from {pull}"
+    command = f"/ecos confirm {pull} depends-on WAZAA#31"
     assert f"`{command}`" in gate.list_reply_texts(pull)[-1]
 
     gate.comment_and_settle("tom", pull, command)

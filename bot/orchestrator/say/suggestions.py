@@ -3,6 +3,7 @@
 from bot.basics.vocabulary import IssueId, Language
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import TEXTS
+from bot.record.text import Span
 from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS, ModelVerdict, Suggestion
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.plain import truncate_line
@@ -16,9 +17,13 @@ _LINE_MARKER = compile_lazily(r"^\s*(?:#+ |(?:[-*+]|[0-9]+[.)]) +)?(?:\[[ xX]\] 
 
 def read_matched_passage(suggestion: Suggestion, plan: IssueId, audience: Audience) -> str | None:
     """Return the words of ``plan`` that ``suggestion`` matches, or None if they are erased or edited away."""
-    span = suggestion.passage
+    return read_passage(suggestion.passage, plan, audience) if suggestion.passage else None
+
+
+def read_passage(span: Span, plan: IssueId, audience: Audience) -> str | None:
+    """Return the words at ``span`` as one short line, or None if the description of ``plan`` no longer has them."""
     body = audience.state.items[plan].body
-    if span is None or body is None:
+    if body is None:
         return None
     words = _LINE_MARKER.sub("", (audience.words(span.text) or "")[span.start : span.end]).strip()
     if not words or words not in (audience.words(body) or ""):

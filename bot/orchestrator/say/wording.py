@@ -63,7 +63,7 @@ def render_link_command(link: Link, audience: Audience, command: str = "link") -
     source = audience.render_short_name(link.source)
     if audience.where is None:
         return f"ecos {command} '{source}' {relation} '{target}'"
-    return f"/ecos {command} {target} as {relation} from {source}"
+    return f"/ecos {command} {source} {relation} {target}"
 
 
 def render_native_relation(link: Link, audience: Audience) -> Markdown:

@@ -18,6 +18,7 @@ from bot.features.plans.links.quotations import list_answer_facts
 from bot.features.plans.links.texts import (
     LinkConfirmed,
     MentionsConfirmed,
+    NotSuggested,
     ParentRefused,
     SuggestionsRejected,
     UnlinkConfirmed,
@@ -105,7 +106,10 @@ def _handle_link_command(command: syntax.Link, speaker: Speaker, situation: Situ
         return CommandAnswer(LateCommandSkipped(LateCommandSkipReason.OVERRULED, "link"))
     declared = LinkAddedByCommand(link, speaker.origin, speaker.provenance, speaker.at)
     answer = _declare_link(declared, situation.known)
-    return replace(answer, facts=(*answer.facts, *list_answer_facts(command, link, speaker, situation)))
+    ties = tuple(list_answer_facts(command, link, speaker, situation))
+    # A quotation also ties work that is linked already to its task.
+    message = LinkConfirmed(link) if ties and isinstance(answer.message, LinkConfirmed) else answer.message
+    return replace(answer, message=message, facts=(*answer.facts, *ties))
 
 
 def _declare_link(declared: LinkAddedByCommand, state: State) -> CommandAnswer:
@@ -249,6 +253,11 @@ def _confirm_mentions(
             for link in find_guessed_links(existing_links, situation.known)
             if _matches_confirm_command(link, command, ends)
         )
+        only_relate = all(link.relation is Relation.RELATES for link in existing_links)
+        plans = [end for end in ends if end in find_master_issues(situation.known)]
+        if not guessed and plans and command.relation is None and only_relate:
+            (item,) = set(ends) - {plans[0]}
+            return CommandAnswer(NotSuggested(item, plans[0]))
         if not guessed:
             return CommandAnswer(_note_mistake(MistakeKind.NOTHING_UNCONFIRMED, command, speaker))
         declared = (LinkAddedByCommand(link, speaker.origin, speaker.provenance, speaker.at) for link in guessed)

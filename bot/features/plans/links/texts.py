@@ -5,6 +5,7 @@ from typing import ClassVar
 
 from bot.basics.vocabulary import IssueId, Language, Relation
 from bot.orchestrator.say.audience import Audience
+from bot.orchestrator.say.suggestions import read_passage
 from bot.orchestrator.say.wording import (
     render_link_command,
     render_link_sentence,
@@ -14,14 +15,19 @@ from bot.orchestrator.say.wording import (
 from bot.record.kind import kind
 from bot.record.link import Link
 from bot.record.message import Message
+from bot.record.text import Span
 from bot.state.cycles import ACYCLIC_RELATIONS, find_cycle_through_link, make_successor_function
+from bot.state.feature_tables.plans import PASSAGE_WORK
 from bot.state.model import State
 from bot.text.templates import Markdown, MessageTemplates
+from bot.work.linking import choose_work_link
+from bot.work.suggestions import is_work_of
 
 TEXTS = MessageTemplates(__file__)
 
 MAX_NAMED_CYCLE_ITEMS = 12
 """The most items of a cycle that are named."""
+_WORK_RELATIONS = (Relation.PART_OF, Relation.IMPLEMENTS)
 
 
 @kind("link-confirmed")
@@ -42,7 +48,8 @@ class LinkConfirmed(Message):
         if not self.news:
             return say.already_linked(ends=ends, circle=cycle)
         undo = render_unlink_command(link, audience) if audience.where is None else ""  # a thread has `/ecos undo`
-        return say.linked(ends=ends, undo=undo, circle=cycle)
+        linked = say.linked(ends=_render_link_with_task(link, audience), undo=undo, circle=cycle)
+        return "\n\n".join(filter(None, (linked, _render_hint_on_related_item(link, audience))))
 
 
 @kind("unlink-confirmed")
@@ -122,8 +129,9 @@ class SuggestionsLinked(Message):
 
     def render(self, audience: Audience) -> str:
         say = TEXTS[audience.language]
-        sentences = [render_link_sentence(link, audience) for link in self.links]
+        sentences = [_render_link_with_task(link, audience) for link in self.links]
         parts = [say.suggestions_linked(rows=sentences)] if sentences else []
+        parts.append(_render_hint_on_tasks(self.links, audience))
         parts += _render_undo_hints(self.links, audience)
         parts += (say.suggestion_refused(ends=_render_suggested_link(link, audience)) for link in self.refused)
         parts.append(say.still_waiting(count=self.waiting))
@@ -159,6 +167,70 @@ class NoSuggestionListed(Message):
     def render(self, audience: Audience) -> str:
         say = TEXTS[audience.language]
         return say.no_suggestion(name=audience.render_item_link(self.item), waiting=self.waiting)
+
+
+@kind("not-suggested")
+class NotSuggested(Message):
+    """The reply to ``/ecos confirm`` for an item that is not suggested for ``plan``, as an outsider's never is."""
+
+    failed: ClassVar[bool] = True
+
+    item: IssueId
+    plan: IssueId
+
+    def render(self, audience: Audience) -> str:
+        return TEXTS[audience.language].not_suggested(
+            item=audience.render_item_without_backlink(self.item),
+            plan=audience.render_item_without_backlink(self.plan),
+            command=_render_work_command(self.item, self.plan, audience),
+        )
+
+
+def _render_work_command(item: IssueId, plan: IssueId, audience: Audience) -> str:
+    """Return the command that makes ``item`` work of ``plan``, or "" if that would close a cycle or change nothing."""
+    work = audience.work
+    if item not in audience.state.items or is_work_of(item, plan, work) or is_work_of(plan, item, work):
+        return ""
+    return render_link_command(choose_work_link(item, plan, work), audience)
+
+
+def _render_hint_on_related_item(link: Link, audience: Audience) -> Markdown:
+    """Say that a plan does not count an item to which it merely relates, which `/ecos link #3` may have meant."""
+    masters = audience.work.masters
+    is_from_plan = link.relation is Relation.RELATES and link.source in masters and link.target not in masters
+    command = _render_work_command(link.target, link.source, audience) if is_from_plan else ""
+    return TEXTS[audience.language].not_counted(command=command) if command else Markdown()
+
+
+def _list_passages_of_work(link: Link, state: State) -> list[Span]:
+    """List the passages of a plan for which a person has made the work ``link``."""
+    rows = PASSAGE_WORK.of(state).get(link.target, ()) if link.relation in _WORK_RELATIONS else ()
+    return [row.passage for row in rows if row.item == link.source]
+
+
+def _render_link_with_task(link: Link, audience: Audience) -> Markdown:
+    """Render ``link``, and for the plan's own readers the task that it is for."""
+    ends = render_link_sentence(link, audience)
+    passages = _list_passages_of_work(link, audience.state)
+    may_quote = audience.where is None or audience.where.id == link.target.repo
+    task = read_passage(passages[-1], link.target, audience) if passages and may_quote else None
+    return TEXTS[audience.language].for_task(ends=ends, task=task) if task else ends
+
+
+def _render_hint_on_tasks(links: tuple[Link, ...], audience: Audience) -> Markdown:
+    """Say how to tie new work to a task, if one of ``links`` is for none, and its plan has open tasks without work."""
+    work = audience.work
+    for link in links:
+        if link.target not in work.masters or _list_passages_of_work(link, audience.state):
+            continue
+        entries = work.list_plan_work_entries(link.target)
+        has_task = any(link.source in entry.items for entry in entries)
+        if not has_task and any(entry.ticked is False and not entry.items for entry in entries):
+            in_thread = audience.move_to_repo(link.target.repo)
+            return TEXTS[audience.language].tie_to_task(
+                item=audience.render_item_link(link.source), command=render_link_command(link, in_thread)
+            )
+    return Markdown()
 
 
 def _render_undo_hints(links: tuple[Link, ...], audience: Audience) -> list[Markdown]:

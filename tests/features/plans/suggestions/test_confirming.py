@@ -178,7 +178,7 @@ def test_rejected_suggestion_leaves_the_roll_up_and_never_returns(where, named):
 
     suggest(harness, PULL)
     assert not list_suggested(harness)
-    assert "/ecos link FLUENCE#20 as implements from FLUENCE#90" in command(harness, "/ecos undo", where)
+    assert "/ecos link FLUENCE#90 implements FLUENCE#20" in command(harness, "/ecos undo", where)
 
 
 def test_unlink_rejects_a_suggestion_whose_item_also_mentions_the_plan():
@@ -261,3 +261,33 @@ def test_task_counts_once_with_the_item_that_was_confirmed_for_it(item):
 
     command(harness, "/ecos undo")
     assert "0 of 2 done · 2 not filed yet" in read_roll_up(harness)
+
+
+@pytest.mark.parametrize("text", ["/ecos confirm {}", "/ecos link {}"])
+def test_command_that_makes_no_work_of_a_plan_gives_the_command_that_does(text):
+    harness = start_with_plan()
+
+    reply = command(harness, text.format(ISSUE))
+
+    remedy = f"/ecos link {ISSUE} part-of {PLAN}"
+    assert f"`{remedy}`" in reply
+    assert (ISSUE, "part-of", PLAN) not in harness.list_links()
+    command(harness, remedy)
+    assert (ISSUE, "part-of", PLAN) in harness.list_links()
+
+
+def test_reply_to_confirm_names_the_task_or_says_how_to_tie_one():
+    harness = start_with_plan("## Tasks\n- [ ] Mail invoices\n- [ ] Store gift cards\n")
+    suggest(harness, ISSUE, passage="Mail invoices")
+    suggest(harness, OTHER)
+
+    reply = command(harness, f"/ecos confirm {ISSUE}")
+    assert ", for “Mail invoices”." in reply
+    assert "quote" not in reply
+
+    remedy = f"/ecos link {OTHER} part-of {PLAN}"
+    assert f"quote that task in the plan's thread, and write below it: `{remedy}`" in command(
+        harness, f"/ecos confirm {OTHER}"
+    )
+    command(harness, f"> Store gift cards\n\n{remedy}")
+    assert "not filed" not in read_roll_up(harness)

@@ -37,7 +37,7 @@ def test_undo_after_a_day_keeps_the_link_and_suggests_the_unlink_command() -> No
     harness = stated()
     harness.wait(DAY)
 
-    assert "`/ecos unlink FLUENCE#20 as depends-on from WAZAA#31`" in undo(harness)
+    assert "`/ecos unlink WAZAA#31 depends-on FLUENCE#20`" in undo(harness)
     assert harness.list_links() == {WAITS}
     assert harness.list_labels(CHORE) == ["blocked"]
 
