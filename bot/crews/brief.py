@@ -60,6 +60,8 @@ class TheoryFact:
     """The work that a person has linked for the item, although its text does not name that."""
     is_wrapped: bool = False
     """Whether ``words`` are only the first line of a sentence."""
+    confirmed_words: str = ""
+    """The sentences of a paragraph for which the ``confirmed`` work was linked, unless that was for all of it."""
 
     @property
     def quoted_words(self) -> str:
@@ -119,7 +121,11 @@ class WorkSearch:
     suggested: tuple[FactId, ...] = ()
     """Those ``candidates`` that match the plan by the ranking of suggestions."""
     mentioned: tuple[FactId, ...] = ()
-    """Those ``candidates`` that the plan or its work mentions, or that mention them."""
+    """Those ``candidates`` that the plan or its work mentions, or that mention them, as far as that hints at work."""
+    other_work: tuple[FactId, ...] = ()
+    """Those ``candidates`` that the plan lists under a heading such as "Related"."""
+    outsiders: tuple[IssueId, ...] = ()
+    """The items that match the plan, but are no candidates since outsiders wrote them. No crew gets their texts."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,7 +11,7 @@ from bot.crews.brief import MAX_FACT_TEXT_LENGTH, Brief, PlanLineKind, PlanWorkP
 from bot.crews.item_results import Found, PlanItemStatus, counts_as_work
 from bot.crews.port import CrewRequest, Finished, Step
 from bot.record.draft import DraftAuthorKind
-from bot.text.headings import HeadingTopic, classify_heading
+from bot.text.headings import HeadingTopic, classify_heading, introduces_other_work
 from bot.text.tfidf import TermCounts, TfidfIndex, count_terms
 
 MIN_PAIR_SCORE = 0.17
@@ -118,6 +118,7 @@ def add_guesses(item_results: Iterable[Found], brief: Brief) -> tuple[Found, ...
     index = TfidfIndex((work, count_terms(work.title, work.body)) for work in _list_candidates_in_scope(brief))
 
     likeliest = set(_list_likeliest_candidates(brief))
+    offered = set(_list_candidates_with_evidence(brief))
 
     def is_good_candidate(work: WorkFact, score: float, terms: TermCounts) -> bool:
         title_terms = count_terms(work.title)
@@ -125,7 +126,11 @@ def add_guesses(item_results: Iterable[Found], brief: Brief) -> tuple[Found, ...
             return True
         # A long line and a long title may share no more than their key phrase.
         shared_count = len(terms.keys() & title_terms.keys())
-        return work in likeliest and score >= MIN_PAIR_SCORE and shared_count >= MIN_SHARED_WORDS
+        if work in likeliest and score >= MIN_PAIR_SCORE and shared_count >= MIN_SHARED_WORDS:
+            return True
+        # "tmux module" is no gap while the draft offers "tmux: sensible defaults", whose text calls it a module.
+        has_line_words = _shares_enough_words(terms, count_terms(work.title, work.body))
+        return work in offered and score >= MIN_PAIR_SCORE and shared_count > 0 and has_line_words
 
     def guess_work(line: TheoryFact) -> WorkFact | None:
         terms = count_terms(line.words)
@@ -164,7 +169,7 @@ def _split_by_scope(brief: Brief) -> tuple[list[TheoryFact], list[TheoryFact]]:
     for line in brief.theory:
         label, colon, _ = line.words.partition(":")
         has_label = line.kind is PlanLineKind.HEADING or (colon and line.kind is not PlanLineKind.TASK)
-        if line.under in excluded or (has_label and classify_heading(label) is HeadingTopic.EXCLUDED):
+        if line.under in excluded or (has_label and introduces_other_work(label)):
             excluded[line.id] = line
         else:
             wanted.append(line)
@@ -172,7 +177,7 @@ def _split_by_scope(brief: Brief) -> tuple[list[TheoryFact], list[TheoryFact]]:
 
 
 def _list_candidates_in_scope(brief: Brief) -> list[WorkFact]:
-    """List the candidates of the search, except those whose title fits an excluded line best."""
+    """List the candidates of the search, except those that an excluded line names, or fits best by their title."""
     work_by_id = {work.id: work for work in brief.work}
     wanted, excluded = ([count_terms(line.text or line.words) for line in lines] for lines in _split_by_scope(brief))
 
@@ -181,8 +186,9 @@ def _list_candidates_in_scope(brief: Brief) -> list[WorkFact]:
         shared_count = _count_shared_terms(title, excluded)
         return shared_count < MIN_EXCLUDED_SHARE * len(title) or shared_count <= _count_shared_terms(title, wanted)
 
-    candidates = map(work_by_id.__getitem__, brief.search.candidates if brief.search else ())
-    return [*filter(is_in_scope, candidates)]
+    search = brief.search
+    candidate_ids = [work_id for work_id in search.candidates if work_id not in search.other_work] if search else []
+    return [*filter(is_in_scope, map(work_by_id.__getitem__, candidate_ids))]
 
 
 def list_offers(item_results: Sequence[Found], brief: Brief) -> dict[WorkFact, TheoryFact | None]:

@@ -21,10 +21,8 @@ _TODAYS_PHRASES = {
     "En lien, mais pas dans le plan": "Travail lié que le texte du plan ne mentionne pas",
     "the box does not fit work with similar words": "checkboxes that disagree with a matching issue",
     "la case ne correspond pas à un travail aux mots semblables": "cases qui contredisent une issue semblable",
-    "passage), and propose links": "paragraph), and propose links",
-    "passages), and propose links": "paragraphs), and propose links",
-    "passage), et proposerait": "paragraphe), et proposerait",
-    "passages), et proposerait": "paragraphes), et proposerait",
+    "Tick what is work of this issue:": "In the draft's comment on GitHub, tick what is work of this issue:",
+    "Cochez ceux qui sont": "Dans le commentaire du brouillon sur GitHub, cochez ceux qui sont",
 }
 
 

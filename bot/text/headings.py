@@ -117,6 +117,12 @@ _TOPIC_PATTERNS = (
 )
 """Each topic with the pattern of its headings. The first match wins, so "Related tasks" are remarks."""
 
+_WORDS_FOR_ITEMS = "existing|open|closed|other|and|issues?|prs?|pull requests?|tickets?|work|art|epics?|plans?|links"
+_RELATED_WORK = _compile_whole_word_alternatives(
+    rf"""^\W*(related|similar|prior|previous|earlier|sibling)(\W+({_WORDS_FOR_ITEMS}))*\W*$,
+    ^\W*(references?|refs?)\W*$,
+    ^\W*(issues|tickets|travaux|plans|sujets)( existante?s)? (lie|associe|similaire)e?s\W*$"""
+)
 _CITATION_WORDS = _compile_whole_word_alternatives(
     r"""affect(s|ed)?, impact(s|ed), (seen|reported|observed|mentioned|raised|discussed|found) (\w+ )?(in|by|here),
     (also|already) (seen|reported), happen(s|ed), occurr?(s|ed|ences?), came up, same (\w+ )?(as|in), examples?,
@@ -154,6 +160,12 @@ def is_out_of_scope_title(words: str) -> bool:
     title = _LEADING_NUMBER.sub("", words[:MAX_LABEL_CHARS]).replace("'", "").replace("’", "")
     parts = re.split(r"[:()—–]| - ", title)
     return any(_OUT_OF_SCOPE.match(normalize_words(part).strip()) for part in parts)
+
+
+def introduces_other_work(words: str) -> bool:
+    """Return whether a heading or label, such as "Related issues" or "Out of scope", is above what is no work here."""
+    title = re.split(r"[:(—–]| - ", _LEADING_NUMBER.sub("", words[:MAX_LABEL_CHARS]), maxsplit=1)[0]
+    return classify_heading(words) is HeadingTopic.EXCLUDED or bool(_RELATED_WORK.search(normalize_words(title)))
 
 
 def introduces_list_of_cited_items(line: str) -> bool:

@@ -33,8 +33,10 @@ MAX_QUOTATION_CHARS = 120
 
 _URL = compile_lazily(r"\S*://\S*|[A-Za-z][A-Za-z0-9+.-]*:/+\S*|www\.\S*", re.IGNORECASE)
 """Matches what GitHub might turn into a link, and anything that looks like such a URL."""
-_COMMAND_OR_MENTION_SIGN = compile_lazily(r"(?<![\w.)~])/+(?=[^\W\d])|@+")
-"""Matches the slash of a command, unlike those of ``(n-1)/2`` or ``~/notes``, and the sign of a mention."""
+_COMMAND_SIGN = compile_lazily(r"(?<![\w.)~])/+(?=[^\W\d])(?![\w.-]{1,40}/\w)(?=(?P<for_ecos>(?i:ecos))?)")
+"""Matches the slash of a command, unlike those of ``(n-1)/2``, ``~/notes`` or ``/usr/bin``."""
+_DIVISION_SLASH = "\u2215"
+"""Stands for the slash of ``/tmp``, which may be a path or the command of another bot."""
 _LINK_SYNTAX_JOINT = compile_lazily(r"!+(?=\[)|(?<=\])(?=[(\[:])")
 """Matches the places where a space keeps brackets from forming a Markdown image, link or link definition."""
 _SAFE_REPLACEMENTS = str.maketrans(
@@ -56,4 +58,5 @@ def sanitize_quotation(words: str) -> str:
 
 def _defuse_urls_mentions_and_commands(line: str) -> str:
     """Replace URLs with an ellipsis, and remove the ``@`` of mentions and the ``/`` of commands."""
-    return _COMMAND_OR_MENTION_SIGN.sub("", _URL.sub("…", unicodedata.normalize("NFC", line)))
+    line = _URL.sub("…", unicodedata.normalize("NFC", line)).replace("@", "")
+    return _COMMAND_SIGN.sub(lambda sign: "" if sign["for_ecos"] else _DIVISION_SLASH, line)

@@ -27,7 +27,7 @@ _GITHUB_MARKUP = re.compile(
     r"(?P<code>(?P<fence>`+).+?(?<!`)(?P=fence)(?!`))|\[(?P<label>(?:\\.|[^\]\\])+)\]\([^)\s]+\)"
     r"|<!--.*?-->"
     r"|(?<= )<details><summary>[^<]*</summary> |</?(?:sub|b|summary)>|<details>|\n*</details>"
-    r"|\*\*|\\(?P<escaped>[^\w\s])"
+    r"|\*\*|\\(?P<escaped>[^\w\s]|_)"
 )
 _CODE_SPAN_OR_QUOTED_LINE = re.compile(
     r"^ *>.*|(?<!`)(?P<fence>`+)(?!`)(?P<words>.+?)(?<!`)(?P=fence)(?!`)", re.MULTILINE

@@ -16,6 +16,7 @@ from bot.record.link_facts import LinkAddedByCommand
 from bot.state.feature_tables.unlinked_pairs import was_unlinked
 from bot.state.model import State
 from bot.state.visibility import may_link_items
+from bot.text.earlier_wording import update_wording
 from bot.text.markdown.blocks import normalize_newlines
 from bot.work.linking import choose_work_link
 from bot.work.status import build_work_for_readers
@@ -48,7 +49,7 @@ def remove_link_list(text: str, headings: Container[str]) -> str:
     kept_lines: list[str] = []
     is_after_list = False
     for line in normalize_newlines(text).split("\n"):
-        if line.strip() in headings or _NEW_LINK_LINE.match(line):
+        if update_wording(line.strip()) in headings or _NEW_LINK_LINE.match(line):
             is_after_list = True
         elif line.strip() or not (is_after_list and kept_lines[-1:] == [""]):
             kept_lines.append(line)

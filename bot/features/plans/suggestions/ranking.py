@@ -23,10 +23,14 @@ from bot.basics.record import Record, replace
 from bot.basics.vocabulary import DAY, HOUR, Instant, IssueId, ItemKind, ItemState, Relation, UserId
 from bot.features.plans.suggestions.answers import RefusedPairs
 from bot.features.plans.suggestions.term_cache import ItemTerms, PlanTerms, TermCache, Terms
+from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.item_terms import list_searched_items
 from bot.record.snapshots import ItemSnapshot
 from bot.record.text import Span
+from bot.text.markdown.reader import parse_markdown
+from bot.text.mentions import find_line_mentions
+from bot.text.relations import build_grammar_settings
 from bot.work.endings import is_dropped
 from bot.work.graph import find_reachable
 from bot.work.reverts import is_revert
@@ -115,6 +119,7 @@ class PlanRanking:
         self._parts: dict[IssueId, list[ItemSnapshot]] = {}
         self._filing_times: dict[UserId, list[Instant]] = {}
         self._linked_items: dict[IssueId, list[ItemSnapshot]] = {}
+        self._other_work: dict[IssueId, frozenset[IssueId]] = {}
 
     def find_plan(self, item: IssueId) -> PlanMatch | None:
         """Return the likeliest open plan of ``item``, or None if it has none, or is some plan's work already."""
@@ -137,6 +142,20 @@ class PlanRanking:
     def find_current_plan(self, item: IssueId) -> IssueId | None:
         """Return the nearest open plan whose work ``item`` is, or for whose work it is a pull request."""
         return next(filter(self._open_plans.__contains__, find_wholes(item, self._work)), None)
+
+    def find_other_work(self, plan: IssueId) -> frozenset[IssueId]:
+        """Return the items that ``plan`` lists under a heading such as "Related" or "Out of scope"."""
+        if plan not in self._other_work:
+            state = self._audience.state
+            where = state.repositories[plan.repo].snapshot
+            grammar = name_lookup.get_thread_grammar(state, state.app, where) if state.app else build_grammar_settings()
+            document = parse_markdown(self._read_plan(plan).other_work)
+            mentions = (
+                found.mention for line in document.lines for found in find_line_mentions(line, document.source, grammar)
+            )
+            resolved = (name_lookup.look_up_mention(mention, where, state) for mention in mentions)
+            self._other_work[plan] = frozenset(item for _, item in filter(None, resolved))
+        return self._other_work[plan]
 
     def _is_free(self, item: IssueId) -> bool:
         """Return whether ``item`` may be suggested for any plan."""
@@ -172,10 +191,10 @@ class PlanRanking:
         return None if any(self._refused_pairs.has_pair(item.id, target) for target in targets) else best
 
     def _has_other_place(self, item: IssueId, plan: IssueId) -> bool:
-        """Return whether somebody has said that ``item`` contains, blocks, waits for or duplicates ``plan``."""
+        """Return whether somebody has said that ``item`` is something else to ``plan``, such as its blocker."""
         neighbours = self._work.get_neighbours(plan)
         related = (*neighbours.needs, *neighbours.needed_by, *neighbours.originals, *neighbours.duplicates)
-        return item in related or item in find_wholes(plan, self._work)
+        return item in related or item in find_wholes(plan, self._work) or item in self.find_other_work(plan)
 
     def _match_open_issue(self, item: ItemSnapshot, plan: IssueId) -> PlanMatch | None:
         if item.kind is not ItemKind.PULL_REQUEST:

@@ -12,7 +12,7 @@ from bot.orchestrator.say.item_terms import list_searched_items, read_opening_wo
 from bot.record.snapshots import ItemSnapshot
 from bot.record.text import Span, TextLookup
 from bot.state.model import State
-from bot.text.headings import HeadingTopic, classify_heading
+from bot.text.headings import HeadingTopic, classify_heading, introduces_other_work
 from bot.text.hidden_text import strip_hidden_text
 from bot.text.plain import to_plain_line
 from bot.text.section import strip_sections
@@ -30,6 +30,8 @@ TITLE_WEIGHT = 3
 
 _LINE_MARKUP = re.compile(r"[\s>]*(?:#{1,6}\s+|(?:[-*+]|\d{1,9}[.)])\s+(?:\[[ xX]\]\s+)?)?")
 _HEADING = re.compile(r"(?P<level>#{1,6}) (?P<words>.+)|\*\*(?P<label>[^*]+)\*\*:?")
+_LABELLED_LINE = re.compile(r"(?:[-*+] )?[*_]{0,2}(?P<label>\w[\w '-]{0,30})[*_]{0,2} ?:")
+"""Matches the start of a line such as "Related: #3"."""
 _LEVEL_OF_BOLD_LABELS = 7
 _SENTENCE_END = re.compile(r"(?<=[.!?])\s+(?=[A-ZÀ-Ý])")
 
@@ -69,6 +71,8 @@ class PlanTerms(Record):
     whole: Terms
     """The terms of the title and of all passages."""
     vocabulary: frozenset[str]
+    other_work: str
+    """The lines that name what is no work of the plan, as those under "Related" or "Out of scope" do."""
 
 
 class TermCache:
@@ -143,7 +147,9 @@ class TermCache:
             passages = tuple(islice(_split_into_passages(plan, words), MAX_PASSAGES))
             title = self.read_item(plan, words).title
             whole = (*title * TITLE_WEIGHT, *(term for passage in passages for term in passage.terms))
-            terms = self._plans[plan.id] = PlanTerms(texts, passages, whole, frozenset(whole))
+            lines = _list_lines_with_topics(strip_hidden_text(_read_description(plan, words)))
+            other_work = "\n\n".join(line.strip() for line, topics in lines if HeadingTopic.EXCLUDED in topics)
+            terms = self._plans[plan.id] = PlanTerms(texts, passages, whole, frozenset(whole), other_work)
         return terms
 
     def _remember(self, snapshot: ItemSnapshot) -> None:
@@ -214,7 +220,7 @@ def _split_into_passages(plan: ItemSnapshot, words: TextLookup) -> Iterator[Pass
 
 
 def _list_lines_with_topics(description: str) -> Iterator[tuple[str, set[HeadingTopic]]]:
-    """Yield each line with the topics of the headings above it, such as "Out of scope"."""
+    """Yield each line with the topics of the headings above it, such as "Out of scope", and of its own label."""
     topics_by_level: dict[int, HeadingTopic] = {}
     is_in_code = False
     for line in description.splitlines():
@@ -223,5 +229,9 @@ def _list_lines_with_topics(description: str) -> Iterator[tuple[str, set[Heading
         elif not is_in_code and (heading := _HEADING.fullmatch(line.rstrip())):
             level = len(heading["level"]) if heading["level"] else _LEVEL_OF_BOLD_LABELS
             topics_by_level = {above: topic for above, topic in topics_by_level.items() if above < level}
-            topics_by_level[level] = classify_heading(heading["words"] or heading["label"])
-        yield line, set(topics_by_level.values())
+            title = heading["words"] or heading["label"]
+            topics_by_level[level] = HeadingTopic.EXCLUDED if introduces_other_work(title) else classify_heading(title)
+        topics = set(topics_by_level.values())
+        if (labelled := _LABELLED_LINE.match(line)) and introduces_other_work(labelled["label"]):
+            topics.add(HeadingTopic.EXCLUDED)
+        yield line, topics

@@ -335,3 +335,44 @@ def test_roll_up_says_why_a_new_sub_issue_shortens_the_bar_but_leaves_the_count(
 
     assert "1 of 2 done" in read_roll_up(harness)
     assert "The bar counts 1 open task that the total does not" in read_roll_up(harness)
+
+
+@pytest.mark.parametrize("keeps_row", [True, False])
+def test_approved_pair_of_a_task_and_linked_work_settles_the_task_without_a_model(keeps_row):
+    harness = start_with_unlinked_work(has_model=False)
+    harness.edit_body("anna", PLAN, "- [ ] tmux module\n- [ ] Print a logo\n")
+    issue = harness.create_issue("anna", "WAZAA", "tmux: sensible defaults", "Part of #29. A module for tmux.")
+    harness.act(acts.CloseIssue("anna", RepoName("gerivdb", "WAZAA"), int(issue.partition("#")[2])))
+    assert "tmux module" in read_roll_up(harness)
+    assert "“tmux module” is not ticked, but" in ask_for_draft(harness)
+    if not keeps_row:
+        comment = find_proposal_comment(harness)
+        lines = (line for line in comment.body.splitlines() if "“tmux module”" not in line)
+        harness.edit_comment("anna", comment.id, "\n".join(lines))
+        harness.run_until_idle().wait(2_000)
+
+    say(harness, "/ecos approve")
+
+    assert ("tmux module" not in read_roll_up(harness)) == keeps_row
+
+
+def test_reply_to_a_link_below_a_quotation_names_the_task_also_if_the_work_was_linked_already():
+    harness = start_with_unlinked_work(has_model=False)
+    say(harness, f"/ecos link {ISSUE} as contains")
+
+    reply = say(harness, f"> Store gift cards\n\n/ecos link {ISSUE} as contains")
+
+    assert strip_markup(reply).startswith(f"Linked: {ISSUE} is part of {PLAN}, for “Store gift cards”.")
+
+
+def test_work_that_was_confirmed_for_one_sentence_does_not_stand_for_its_paragraph():
+    harness = start_with_unlinked_work(has_model=False)
+    harness.edit_body("anna", PLAN, f"Secrets stay in a *private* folder. A user can roll back.\n\n{TASKS}")
+    issue = harness.create_issue("anna", "WAZAA", "Secrets stay in a private folder")
+    assert issue in read_roll_up(harness)
+    say(harness, f"/ecos confirm {issue}")
+
+    draft = strip_markup(ask_for_draft(harness))
+
+    assert f"- “Secrets stay in a private folder.”: {issue}" in draft
+    assert "roll back" not in draft

@@ -79,7 +79,7 @@ def test_draft_of_a_failed_model_does_not_advise_a_model():
     say(harness, DOCS)
 
     proposal = wait_for_proposals(harness)[-1]
-    assert "Only headings and tasks were compared, and not the prose (3 paragraphs)." in proposal
+    assert "The prose (3 paragraphs) was not compared." in proposal
     assert "A language model would" not in proposal
 
 

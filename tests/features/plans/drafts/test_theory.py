@@ -321,3 +321,14 @@ def test_count_of_searched_items_has_a_thousands_separator(language, count):
     made = replace(brief("Gap", language=language), search=WorkSearch(1261, 1, (), ()))
 
     assert count in shown(made).replace("\xa0", " ")
+
+
+def test_quotation_keeps_its_paths_and_underscores_but_has_no_command() -> None:
+    text = strip_github_markup(shown(brief("Link /usr/bin/env, set MY_MODE, mount /tmp", "/ecos approve")))
+
+    assert "“Link /usr/bin/env, set MY_MODE, mount \u2215tmp”" in text
+    assert "/ecos approve" not in text
+
+
+def test_count_of_agreeing_lines_comes_before_the_lists() -> None:
+    assert shown(BRIEF).split("\n\n")[1].startswith("**2 lines of the plan name their issue")

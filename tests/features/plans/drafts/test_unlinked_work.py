@@ -161,7 +161,7 @@ def test_without_a_model_a_line_gets_one_similar_item_whose_command_links_it():
     proposal = strip_markup(ask_for_draft(harness))
     say(harness, "/ecos approve")
 
-    command = f"/ecos link {PLAN} as implements from {PULL}"
+    command = f"/ecos link {PULL} implements {PLAN}"
     assert f"mail”\n  - Perhaps {PULL} “Send invoices by mail as PDF” (merged). To link it: `{command}`\n- " in proposal
     assert "- “Print a logo”\n\n" in proposal
     assert harness.list_links() == set()
@@ -300,3 +300,84 @@ def test_without_a_model_linked_work_is_not_offered_too():
     by_title = open_pull(harness, "anna", "WAZAA", "Send late invoices by post (#29)", merged=True)
 
     assert strip_markup(ask_for_draft(harness)).count(by_title) == 1
+
+
+@pytest.mark.parametrize(
+    "aside",
+    [
+        "## Related existing issues\n\n| Issue | Verdict |\n|---|---|\n| **{}** store old gift cards | independent |",
+        "## Issues liées\n- {} : store old gift cards",
+        "**Related:** {}",
+    ],
+)
+def test_without_a_model_an_item_that_the_plan_lists_as_related_is_not_offered(aside):
+    harness = start_with_unlinked_work(has_model=False)
+    harness.edit_body("anna", PLAN, f"We learn from {ISSUE}.\n\n{TASKS}\n{aside.format(ISSUE)}\n")
+
+    proposal = ask_for_draft(harness)
+
+    assert list_offered_items(proposal) == [PULL]
+    assert "Perhaps [FLUENCE" not in proposal
+
+
+def test_without_a_model_a_mention_offers_neither_earlier_work_nor_that_of_another_plan():
+    harness = start_with_unlinked_work(has_model=False)
+    title = "Crash in the nightly {} job when old paper bags tear at midnight"
+    earlier = harness.create_issue("tom", "WAZAA", title.format("backup"))
+    harness.act(acts.CloseIssue("anna", WAZAA, parse_issue_name(earlier).number))
+    harness.wait(30 * DAY)
+    plan = harness.create_issue("anna", "WAZAA", "Packing", "- [ ] Order paper bags from a local shop\n")
+    harness.wait(30 * DAY)
+    other_plan = harness.create_issue("tom", "WAZAA", "Stability")
+    others = harness.create_issue("tom", "WAZAA", title.format("export"), f"Part of {other_plan}")
+    free = harness.create_issue("tom", "WAZAA", title.format("import"))
+    say(harness, f"Compare {earlier}, {others} and {free}.", plan)
+
+    proposal = say(harness, DOCS, plan)
+
+    assert list_offered_items(proposal) == [free]
+
+
+def test_without_a_model_an_offered_item_without_a_line_says_how_it_was_found():
+    harness = start_with_unlinked_work(has_model=False)
+    harness.edit_body("anna", PLAN, "We send invoices by mail as PDF.")
+
+    assert "(merged) as implementing this issue, found by its words\n" in ask_for_draft(harness)
+
+
+def test_without_a_model_a_task_is_no_gap_while_an_offered_item_has_its_words():
+    harness = start_with_unlinked_work(has_model=False)
+    harness.edit_body("anna", PLAN, "Each user gets sensible defaults and vi keys.\n\n- [ ] tmux module\n")
+    issue = harness.create_issue("anna", "WAZAA", "tmux: sensible defaults and vi keys", "A module for the home.")
+
+    proposal = strip_markup(ask_for_draft(harness))
+
+    assert f"- “tmux module”\n  - Perhaps {issue}" in proposal
+    assert "No work identified" not in proposal
+
+
+def test_draft_names_a_matching_item_of_an_outsider_by_its_number_alone_with_a_command_that_links_it():
+    harness = start_with_unlinked_work(has_model=False)
+    issue = harness.create_issue("stranger", "WAZAA", "Print a gold logo")
+    number = f"#{parse_issue_name(issue).number}"
+
+    proposal = ask_for_draft(harness)
+
+    command = f"/ecos link {number} as implemented-by"
+    assert f"Left out 1 matching item of an outsider: `{number}`. To count one as work: `{command}`" in proposal
+    assert "gold" not in proposal
+    say(harness, command)
+    assert harness.list_links() == {(issue, "implements", PLAN)}
+
+
+def test_ticked_item_is_the_work_of_its_task_also_if_the_text_was_edited():
+    harness = start_with_unlinked_work(has_model=False)
+    tick(harness, ask_for_draft(harness), "Store the gift cards")
+    comment = find_proposal_comment(harness)
+    harness.edit_comment("anna", comment.id, comment.body.replace("No work identified", "Still to file"))
+    harness.run_until_idle().wait(2_000)
+
+    say(harness, "/ecos approve")
+
+    assert "Store gift cards" not in "".join(harness.wait(HOUR).run_until_idle().list_roll_up_texts(PLAN))
+    assert harness.list_links() == {(ISSUE, "part-of", PLAN)}

@@ -369,3 +369,14 @@ def test_status_of_a_suggested_item_names_its_plan_only_to_those_who_may_see_tha
     assert f"Suggested for {PLAN}: matches “Send invoices by mail”" in status
     assert "no links yet" not in status
     assert "no links yet" in say(harness, "/ecos status", other)
+
+
+def test_item_that_the_plan_lists_as_related_is_not_suggested():
+    harness = start_plan()
+    issue = harness.create_issue("anna", "WAZAA", "Untitled")
+    harness.edit_body("anna", PLAN, f"{TASKS}\n## Related issues\n- {issue}\n- Rotate the signing keys\n")
+
+    harness.edit_body("anna", issue, "Send invoices by mail. Store gift cards. Print a logo.")
+    harness.wait(30 * DAY).create_issue("tom", "WAZAA", "Rotate the signing keys")
+
+    assert read_suggestions(harness, PLAN) == {}

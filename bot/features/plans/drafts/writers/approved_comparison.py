@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from bot.basics.vocabulary import DraftId, IssueId
 from bot.crews import serialization
-from bot.crews.brief import Brief, PlanWorkPair
+from bot.crews.brief import Brief, PlanLineKind, PlanWorkPair
 from bot.crews.item_results import Found, PlanItemStatus
 from bot.features.plans.drafts.inbounds import BRIEF_STEP
 from bot.features.plans.drafts.new_links import read_listed_items, remove_link_list
@@ -178,13 +178,18 @@ def _is_gap(found: Found) -> bool:
 def _list_answers(
     results: Iterable[_PlacedResult], new_items: Collection[IssueId], draft: DraftId, *, is_judged: bool
 ) -> Iterator[PassageWork]:
-    """Yield the work that the approval links for each passage, and the linked work that a model has found for it.
+    """Yield the work that the approval links for each passage, and the linked work that its approved row shows.
 
-    Unless the draft ``is_judged`` by a model, its pairs with linked work rest on similar words, and answer nothing.
+    Unless the draft ``is_judged`` by a model, only a task gets linked work: a heading shares its words by chance.
     """
     for result in results:
+        line = result.found.item
+        is_paired = result.is_approved and (is_judged or (line is not None and line.kind is PlanLineKind.TASK))
         explanation = result.found.explanation
         is_partial = explanation is not None and bool(explanation.missing or explanation.conflict)
         for work in result.found.works:
-            if work.item in new_items or (is_judged and result.is_approved and not work.is_unlinked):
+            if work.item in new_items or (is_paired and not work.is_unlinked):
                 yield PassageWork(result.passage, work.item, draft, is_partial)
+        # The results still have a ticked item as a guess if the person has also edited the text.
+        if (guess := result.found.guess) and guess.item in new_items:
+            yield PassageWork(result.passage, guess.item, draft)

@@ -22,7 +22,7 @@ from bot.orchestrator.say.item_terms import read_opening_words
 from bot.record.draft import DraftAuthorKind, DraftPurpose
 from bot.record.link import Link
 from bot.record.observed import AppIdentitySeen
-from bot.state.feature_tables.plans import PASSAGE_WORK, PLAN_ENTRIES
+from bot.state.feature_tables.plans import PASSAGE_WORK, PLAN_ENTRIES, PassageWork
 from bot.state.own_texts import is_users_description, mask_description
 from bot.state.repo_settings import is_language_set
 from bot.text.entries import OutlineEntry, OutlineEntryKind, WhereCountsAsWork
@@ -32,7 +32,7 @@ from bot.text.markdown.lists import find_wrapped_lines
 from bot.text.markdown.reader import parse_markdown
 from bot.text.mentions import ItemMention
 from bot.text.passage_places import PassagePlace, find_place, list_passage_places
-from bot.text.passages import PlanPassage
+from bot.text.passages import PlanPassage, iter_blocks
 from bot.text.plain import to_plain_line
 from bot.text.section import strip_sections
 from bot.work.endings import get_end_reason, is_open_by_revert
@@ -170,6 +170,8 @@ def _summarize_search(
         candidates=tuple(candidate_ids.values()),
         suggested=tuple(fact_id for work, fact_id in candidate_ids.items() if work in found.suggested),
         mentioned=tuple(fact_id for work, fact_id in candidate_ids.items() if work in found.mentioned),
+        other_work=tuple(fact_id for work, fact_id in candidate_ids.items() if work in found.other_work),
+        outsiders=found.outsiders,
         added=tuple(unlinked_ids[work] for work in added if work in unlinked_ids),
     )
 
@@ -247,7 +249,7 @@ def _map_lines_to_items(item: IssueId, text: str, audience: Audience) -> dict[in
     return {entry.start: entry.items for entry in listing.entries if listing.matched.isdisjoint(entry.items)}
 
 
-def _list_confirmed_work(plan: IssueId, text: str, audience: Audience) -> list[tuple[PassagePlace, IssueId]]:
+def _list_confirmed_work(plan: IssueId, text: str, audience: Audience) -> list[tuple[PassagePlace, PassageWork]]:
     """List the work that people have linked for passages of ``text``, each with the place of its passage.
 
     The pairs of a model's approved section stay marked as a model's, so they are left out.
@@ -263,8 +265,8 @@ def _list_confirmed_work(plan: IssueId, text: str, audience: Audience) -> list[t
         return []
     places = list_passage_places(text)
     work = audience.work.find_child_work_items(plan)
-    placed = ((find_place(places, row.passage.start, row.passage.end), row.item) for row in rows if row.item in work)
-    return [(place, item) for place, item in placed if place]
+    placed = ((find_place(places, row.passage.start, row.passage.end), row) for row in rows if row.item in work)
+    return [(place, row) for place, row in placed if place]
 
 
 class _PlanFactReader:
@@ -276,6 +278,7 @@ class _PlanFactReader:
         self._fact_ids = fact_ids
         self._audience = audience
         description = _read_description(plan, audience)
+        self._description = description
         self._items_by_line = _map_lines_to_items(plan, description, audience)
         self._wrapped_starts = find_wrapped_lines(parse_markdown(description).lines, description)
         is_comparison = purpose is DraftPurpose.LINK_THEORY
@@ -285,10 +288,10 @@ class _PlanFactReader:
         """Return the fact for the passage that has this ``number`` in the plan, counted from 1."""
         parent_id = None if passage.under is None else FactId(f"T{passage.under + 1}")
         fact = TheoryFact(FactId(f"T{number}"), PlanLineKind.PASSAGE, passage.words, under=parent_id, text=passage.text)
-        confirmed = (item for place, item in self._confirmed_work if place.start <= passage.start < place.end)
-        fact = replace(fact, confirmed=self._list_fact_ids(confirmed))
+        confirmed = [(place, row) for place, row in self._confirmed_work if place.start <= passage.start < place.end]
+        fact = replace(fact, confirmed=self._list_fact_ids(row.item for _, row in confirmed))
         if passage.entry is None:
-            return fact
+            return replace(fact, confirmed_words=self._read_confirmed_sentences(confirmed))
         # An update quotes each statement with its box.
         entry = passage.entry if self._purpose is DraftPurpose.UPDATES else _demote_uncounted_task(passage.entry)
         # A comparison judges a line by its own work, as the roll-up does. The reports quote all lines about an item.
@@ -306,6 +309,16 @@ class _PlanFactReader:
             names_other_work=(
                 entry.kind is OutlineEntryKind.TASK and not refers and (bool(named_items) or _names_unknown_item(entry))
             ),
+        )
+
+    def _read_confirmed_sentences(self, confirmed: Sequence[tuple[PassagePlace, PassageWork]]) -> str:
+        """Return the sentences of a paragraph for which work was ``confirmed``, or "" if some is for all of it."""
+        if any((row.passage.start, row.passage.end) == (place.start, place.end) for place, row in confirmed):
+            return ""
+        bounds = sorted({(row.passage.start, row.passage.end) for _, row in confirmed})
+        sentences = " … ".join(self._description[start:end] for start, end in bounds)
+        return to_plain_line(
+            " ".join(block.words for block in iter_blocks(parse_markdown(sentences))), MAX_FACT_TEXT_LENGTH
         )
 
     def _look_up_items(self, mentions: Iterable[ItemMention]) -> list[IssueId | None]:

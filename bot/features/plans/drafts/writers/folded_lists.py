@@ -16,6 +16,9 @@ _URGENT_STATUSES = (
     PlanItemStatus.PERHAPS,
     PlanItemStatus.PARTLY,
 )
+_DISAGREEMENTS = (PlanItemStatus.CONTRADICTION, PlanItemStatus.DOUBT)
+ROWS_OF_DISAGREEMENTS_PER_TURN = 5
+"""How many disagreements are shown for each row of another urgent list. A reader can settle these at once."""
 
 
 def render_lists(rows_by_status: RowsByStatus, max_words: int, say: TemplateMacros) -> dict[PlanItemStatus, str]:
@@ -50,7 +53,11 @@ def render_lists(rows_by_status: RowsByStatus, max_words: int, say: TemplateMacr
 def _count_rows_that_fit(rows_by_status: RowsByStatus, max_words: int) -> Counter[PlanItemStatus]:
     """Count how many rows of each list fit with folded notes. The urgent lists take turns, and then the others do."""
     places = [(status, position) for status, rows in rows_by_status.items() for position in range(len(rows))]
-    places.sort(key=lambda place: (place[0] not in _URGENT_STATUSES, place[1]))
+
+    def find_turn(status: PlanItemStatus, position: int) -> int:
+        return position // ROWS_OF_DISAGREEMENTS_PER_TURN if status in _DISAGREEMENTS else position
+
+    places.sort(key=lambda place: (place[0] not in _URGENT_STATUSES, find_turn(*place)))
     shown_counts = Counter[PlanItemStatus]()
     for status, position in places:
         max_words -= count_words(rows_by_status[status][position].short_without_notes)

@@ -58,7 +58,8 @@ def render_comparison_section(
     ``can_be_approved``, it lists the same items as likely work.
     """
     say = choose_texts(brief, finished.engine)
-    writer = ResultRenderer(say, finished.engine, render_name, render_link_command)
+    suggested = brief.search.suggested if brief.search else ()
+    writer = ResultRenderer(say, finished.engine, render_name, render_link_command, suggested)
     links = list_proposed_links(brief, item_results, finished) if lists_links else {}
     if not can_be_approved:
         # A guess has its own row, and here there is no box to tick for it.
@@ -91,17 +92,18 @@ def render_comparison_section(
         link_heading = say.new_links()
     link_list = [f"{link_heading}\n", *link_rows] if link_rows else []
     last_paragraphs: list[str] = [say.more(count=omitted_count)] if omitted_count else []
-    if known := [found.finding for found in item_results if found.is_known_to_readers]:
-        last_paragraphs.append(say.agreeing_lines(count=len(known), done=known.count(PlanItemStatus.DONE)))
+    known = [found.finding for found in item_results if found.is_known_to_readers]
+    agreement = say.agreeing_lines(count=len(known), done=known.count(PlanItemStatus.DONE)) if known else ""
+    outsiders_note = _describe_outsiders(brief, say, has_bot=can_be_approved) if lists_links else ""
     last_paragraphs += _describe_what_was_not_compared(brief, finished, unjudged)
     last_paragraphs.append(_render_small_print(brief, item_results, finished))
 
-    other_words = count_words(title, search_note, *link_list[:1], *last_paragraphs)
+    other_words = count_words(title, agreement, search_note, outsiders_note, *link_list[:1], *last_paragraphs)
     lists = render_lists(rows_by_status, MAX_UNFOLDED_WORDS - other_words, say)
-    paragraphs = [title]
+    paragraphs = [title, agreement]
     for status in STATUS_SEQUENCE:
-        if status is PlanItemStatus.DONE:
-            paragraphs.append("\n".join(link_list))
+        if status is PlanItemStatus.UNPLANNED:
+            paragraphs += ("\n".join(link_list), outsiders_note)
         paragraphs.append(lists.get(status, ""))
         if status is PlanItemStatus.MISSING:
             paragraphs.append(search_note)
@@ -116,12 +118,12 @@ def choose_texts(brief: Brief, engine: DraftAuthorKind) -> TemplateMacros:
 def _keep_what_fits(
     rows_by_status: RowsByStatus, link_rows: Sequence[str], max_chars: int
 ) -> tuple[RowsByStatus, list[str]]:
-    """Return the rows and the new links that fit into ``max_chars``. What is done is cut first, and then links are."""
+    """Return the rows and the new links that fit into ``max_chars``. What asks for nothing is cut first."""
     kept_rows: dict[PlanItemStatus, list[ResultRow]] = {}
     kept_links: list[str] = []
     room = max_chars
     for status in STATUS_SEQUENCE:
-        if status is PlanItemStatus.DONE:
+        if status is PlanItemStatus.UNPLANNED:
             kept_links = take_rows_that_fit(link_rows, room)
             room -= sum(len(row) + 1 for row in kept_links)
         for row in rows_by_status.get(status, ()):
@@ -163,10 +165,22 @@ def _describe_search(brief: Brief, say: TemplateMacros) -> Markdown:
     )
 
 
+def _describe_outsiders(brief: Brief, say: TemplateMacros, *, has_bot: bool) -> str:
+    """Say which items of outsiders were left out, by their numbers alone. Those of other repositories are counted."""
+    outsiders = brief.search.outsiders if brief.search else ()
+    numbers = [f"#{item.number}" for item in outsiders if item.repo == brief.target.repo]
+    return say.outsiders_left_out(count=len(outsiders), numbers=numbers, has_bot=has_bot) if outsiders else ""
+
+
 def _render_small_print(brief: Brief, item_results: Sequence[Found], finished: Finished) -> str:
     say = choose_texts(brief, finished.engine)
     has_sentences = any(map(list_sentences, item_results))
     sentences = [render_signature(say, finished)]
+    prose_count = sum(line.kind is PlanLineKind.PASSAGE and not line.confirmed for line in brief.theory)
+    if finished.engine is DraftAuthorKind.TEMPLATE and prose_count:
+        # After a fault, the user has named a model already.
+        describe_prose = say.prose_not_compared if finished.fault else say.prose_needs_model
+        sentences.append(describe_prose(count=prose_count))
     if has_sentences:
         sentences.append(say.model_mark())
     if brief.omitted:
@@ -181,11 +195,6 @@ def _describe_what_was_not_compared(brief: Brief, finished: Finished, unjudged: 
     # Without a model, the signature says that work in other words is missed.
     if engine is DraftAuthorKind.CREW and brief.search and brief.search.lacks_search_words:
         paragraphs.append(say.other_language_not_searched())
-    prose_count = sum(line.kind is PlanLineKind.PASSAGE for line in brief.theory)
-    if engine is DraftAuthorKind.TEMPLATE and prose_count:
-        # After a fault, the user has named a model already.
-        describe_prose = say.prose_not_compared if finished.fault else say.prose_needs_model
-        paragraphs.append(describe_prose(count=prose_count))
     # Words compare no prose, parts or mentions, and work that a line names has its place.
     placed_ids = {work_id for line in brief.theory for work_id in line.refers}
     if engine is DraftAuthorKind.TEMPLATE:

@@ -123,6 +123,8 @@ class ResultRenderer(Record):
     """Returns the name of an item as a link."""
     link_command: ItemRenderer
     """Returns the command that makes an item work of the plan."""
+    suggested: Collection[FactId]
+    """The unlinked work that matches the plan by its words."""
     titled_ids: set[FactId] = field(default_factory=set)
     """The work whose title an earlier row has shown."""
 
@@ -137,9 +139,7 @@ class ResultRenderer(Record):
         if guess := item_result.guess:
             command = self.link_command(guess.item) if guess.is_unlinked else ""
             notes.append(self.say.perhaps(work=self._render_titled_work(guess), command=command))
-        return ResultRow(
-            self._render_sentence(item_result), tuple(reasons), tuple(notes), self.say.notes(is_guess=guess is not None)
-        )
+        return ResultRow(self._render_sentence(item_result), tuple(reasons), tuple(notes), self.say.notes())
 
     def render_new_link(self, work: WorkFact, relation: Relation, line: TheoryFact | None) -> str:
         """Render the entry for ``work`` in the list of new links: its ``relation``, and the ``line`` it realises.
@@ -147,16 +147,21 @@ class ResultRenderer(Record):
         Without a model, it has a checkbox for a person to tick.
         """
         self.titled_ids.add(work.id)
-        passage = _trust_as_markdown(_quote_without_names(line.quoted_words, (), ())) if line else ""
-        entry = self.say.new_link(work=self._render_titled_work(work), relation=relation.value, passage=passage)
+        reason = self._render_reason(work, line)
+        entry = self.say.new_link(work=self._render_titled_work(work), relation=relation.value, reason=reason)
         box = "[ ] " if self.engine is DraftAuthorKind.TEMPLATE else ""
         return f"- {box}{NEW_LINK_MARK} {entry}"
 
     def render_likely_work(self, work: WorkFact, line: TheoryFact | None) -> str:
         """Render the entry for ``work`` in a draft that nobody can approve, and that so makes no link."""
         self.titled_ids.add(work.id)
-        passage = _trust_as_markdown(_quote_without_names(line.quoted_words, (), ())) if line else ""
-        return f"- {self.say.likely_work(work=self._render_titled_work(work), passage=passage)}"
+        return f"- {self._render_titled_work(work)}, {self._render_reason(work, line)}"
+
+    def _render_reason(self, work: WorkFact, line: TheoryFact | None) -> Markdown:
+        """Say why the unlinked ``work`` is listed: for its ``line``, or else for how the search has found it."""
+        if line:
+            return self.say.for_line(passage=_trust_as_markdown(_quote_without_names(line.quoted_words, (), ())))
+        return self.say.found_by(engine=self.engine.value) if work.id in self.suggested else self.say.found_by_mention()
 
     def _render_titled_work(self, work: WorkFact) -> Markdown:
         title = _trust_as_markdown(_quote_without_names(work.title, (), ()))
@@ -222,7 +227,11 @@ def quote_passage(item_result: Found) -> str:
     passage = item_result.item
     if passage is None:
         return ""
-    quotation = _quote_without_names(passage.quoted_words, item_result.works, passage.refers)
+    is_all_confirmed = item_result.explanation is None and all(
+        work.id in passage.confirmed for work in item_result.works
+    )
+    words = (is_all_confirmed and passage.confirmed_words) or passage.quoted_words
+    quotation = _quote_without_names(words, item_result.works, passage.refers)
     return quote_as_code(passage.words) if quotation == _EMPTY_QUOTE and not item_result.works else quotation
 
 

@@ -61,7 +61,7 @@ class TheoryRunner(DraftRunner):
         failures = count()
         while True:
             try:
-                return replace(found, candidates=await screen.keep_trusted(found.candidates, MAX_CANDIDATES))
+                return await _leave_out_outsiders(found, screen)
             except Outage as outage:
                 await context.wait_for_retry(context.postpone_work(f"draft {name}", str(outage), next(failures)))
 
@@ -148,6 +148,14 @@ class TheoryRunner(DraftRunner):
             draft, crew_brief, item_results, finished, audience, unjudged=comparison.unjudged if comparison else ()
         )
         return text, tuple(sorted({*list_cited_items(crew_brief, item_results), *proposed_items}))
+
+
+async def _leave_out_outsiders(found: UnlinkedWork, screen: AuthorScreen) -> UnlinkedWork:
+    """Return ``found`` without the candidates that outsiders wrote, and with those of them that match the plan."""
+    candidates = await screen.keep_trusted(found.candidates, MAX_CANDIDATES)
+    matches = [item for item in found.candidates if item in found.suggested]
+    trusted_matches = await screen.keep_trusted(matches, len(matches))
+    return replace(found, candidates=candidates, outsiders=tuple(sorted({*matches} - {*trusted_matches})))
 
 
 def _list_guessed_lines(brief: Brief, comparison: Comparison) -> tuple[FactId, ...]:

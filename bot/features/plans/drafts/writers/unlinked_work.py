@@ -14,6 +14,7 @@ from bot.orchestrator.say.audience import Audience, get_other_end
 from bot.work.endings import is_dropped
 from bot.work.graph import find_reachable
 from bot.work.reverts import is_revert
+from bot.work.suggestions import find_wholes
 
 MAX_CANDIDATES = 200
 """The most unlinked items that a search gives to a crew."""
@@ -37,7 +38,11 @@ class UnlinkedWork:
     suggested: frozenset[IssueId] = frozenset()
     """The items that match the plan by the ranking of suggestions."""
     mentioned: frozenset[IssueId] = frozenset()
-    """The items that the plan or its work mentions, or that mention them."""
+    """The items that the plan or its work mentions, or that mention them, as far as that hints at work."""
+    other_work: frozenset[IssueId] = frozenset()
+    """The items that the plan lists under a heading such as "Related"."""
+    outsiders: tuple[IssueId, ...] = ()
+    """The ``suggested`` items that are no candidates, since outsiders wrote them."""
 
 
 def search_unlinked_work(plan: IssueId, passages: Iterable[str], audience: Audience) -> UnlinkedWork:
@@ -49,7 +54,8 @@ def search_unlinked_work(plan: IssueId, passages: Iterable[str], audience: Audie
     state = audience.state
     cache = TermCache()
     searched = rank_items_for_plan(plan, passages, audience, cache)
-    matches = [match.item for match in PlanRanking(audience, cache, extra_plan=plan).find_existing_work(plan)]
+    ranking = PlanRanking(audience, cache, extra_plan=plan)
+    matches = [match.item for match in ranking.find_existing_work(plan)]
     is_open_master = plan in audience.work.masters and audience.work.is_open(plan)
     tied_items = find_tied_items(plan, audience)
     refused_pairs = RefusedPairs(state)
@@ -59,6 +65,7 @@ def search_unlinked_work(plan: IssueId, passages: Iterable[str], audience: Audie
     allowed = [item for item in untied if not refused_pairs.has_pair(item, plan)]
     mentioned_by_plan = set(_list_neighbours((plan,), audience))
     mentioned_by_work = set(_list_neighbours(_find_own_work(plan, audience), audience)) - mentioned_by_plan
+    mentioned = (mentioned_by_plan | mentioned_by_work).intersection(allowed)
     ranked = (
         *(item for item in matches if is_open_master and item in allowed),
         *(item for item in allowed if item in mentioned_by_plan),
@@ -71,8 +78,20 @@ def search_unlinked_work(plan: IssueId, passages: Iterable[str], audience: Audie
         repository_count=len({plan.repo, *(item.repo for item in searched)}),
         refused_count=len(untied) - len(allowed),
         suggested=frozenset(matches),
-        mentioned=frozenset(mentioned_by_plan | mentioned_by_work),
+        mentioned=frozenset(item for item in mentioned if not _is_work_of_another_time_or_plan(item, plan, audience)),
+        other_work=ranking.find_other_work(plan),
     )
+
+
+def _is_work_of_another_time_or_plan(item: IssueId, plan: IssueId, audience: Audience) -> bool:
+    """Return whether ``item`` had ended before ``plan`` was opened, or is another plan or the work of one."""
+    work = audience.work
+    if not work.is_open(item) and audience.get_state_change_time(item) < audience.state.items[plan].created_at:
+        return True
+    plans_above = set(find_reachable(plan, work.find_containing_items))
+    other_wholes = {item, *find_wholes(item, work)} - {plan, *plans_above}
+    # Without a bot, no other issue is tracked as a master issue.
+    return any(whole in work.masters or work.find_parts(whole) for whole in other_wholes)
 
 
 def find_tied_items(plan: IssueId, audience: Audience) -> set[IssueId]:
