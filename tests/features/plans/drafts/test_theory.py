@@ -332,3 +332,14 @@ def test_quotation_keeps_its_paths_and_underscores_but_has_no_command() -> None:
 
 def test_count_of_agreeing_lines_comes_before_the_lists() -> None:
     assert shown(BRIEF).split("\n\n")[1].startswith("**2 lines of the plan name their issue")
+
+
+def test_a_few_disagreements_are_not_folded_to_show_more_gaps() -> None:
+    words = "Build all of the modules on each platform in CI and push them to the binary cache of the team"
+    plan = brief(*[words] * 30, ticked=True)
+    works = tuple(replace(BRIEF.work[0], id=FactId(f"W{nth}"), state=ItemState.OPEN) for nth in range(6))
+    naming = (replace(line, refers=(work.id,)) for line, work in zip(plan.theory, works, strict=False))
+
+    text = shown(replace(plan, theory=(*naming, *plan.theory[len(works) :]), work=works))
+
+    assert text.partition("<details>")[0].count("is ticked, but") == len(works)

@@ -372,12 +372,12 @@ def test_draft_names_a_matching_item_of_an_outsider_by_its_number_alone_with_a_c
 
 def test_ticked_item_is_the_work_of_its_task_also_if_the_text_was_edited():
     harness = start_with_unlinked_work(has_model=False)
-    tick(harness, ask_for_draft(harness), "Store the gift cards")
+    tick(harness, ask_for_draft(harness), "Send invoices by mail as PDF")
     comment = find_proposal_comment(harness)
     harness.edit_comment("anna", comment.id, comment.body.replace("No work identified", "Still to file"))
     harness.run_until_idle().wait(2_000)
 
     say(harness, "/ecos approve")
 
-    assert "Store gift cards" not in "".join(harness.wait(HOUR).run_until_idle().list_roll_up_texts(PLAN))
-    assert harness.list_links() == {(ISSUE, "part-of", PLAN)}
+    assert "1 of 3 done" in "".join(harness.wait(HOUR).run_until_idle().list_roll_up_texts(PLAN))
+    assert harness.list_links() == {(PULL, "implements", PLAN)}

@@ -118,5 +118,5 @@ def test_undo_after_unlinking_a_commanded_link_says_how_to_link_again() -> None:
     harness.run_until_idle()
     harness.wait(2_000)
 
-    assert "/ecos link FLUENCE#20 as depends-on" in undo(harness)
+    assert "/ecos link WAZAA#31 depends-on FLUENCE#20" in undo(harness)
     assert harness.list_links() == set()
