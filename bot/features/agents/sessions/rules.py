@@ -12,6 +12,8 @@ from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import Fact, TerminalCommandAnswered
 from bot.record.inbound import Inbound
+from bot.record.snapshots import Actor
+from bot.state.feature_tables.consent import RequestKind, RequestNoted, WorkRequest
 from bot.state.feature_tables.sessions import (
     MAX_EDITORS_PER_PARTICIPANT,
     MAX_LOGGED_NOTES,
@@ -24,6 +26,7 @@ from bot.state.feature_tables.sessions import (
     list_item_sessions,
 )
 from bot.state.model import State
+from bot.state.own_texts import is_users_account
 
 FactsOrRefusal = tuple[Fact, ...] | SessionRefusalReason
 
@@ -43,7 +46,13 @@ def answer_session_call(inbound: Inbound, situation: Situation) -> Decision:
 def evaluate_session_call(call: SessionCalled, state: State, now: Instant) -> tuple[Fact, ...] | SessionRefused:
     """Return the facts that follow from ``call``, or its refusal. There are no facts if the call changes nothing."""
     outcome = _decide_open(call, state, now) if call.verb is SessionVerb.OPEN else _decide_change(call, state)
-    return SessionRefused(call.item, outcome) if isinstance(outcome, SessionRefusalReason) else outcome
+    if isinstance(outcome, SessionRefusalReason):
+        return SessionRefused(call.item, outcome)
+    writer = Actor(call.by.user, call.by.login)
+    if call.verb is SessionVerb.NOTE and not (call.by.agent or writer.is_operator or is_users_account(writer, state)):
+        # An agent reads the note like a comment, and its runner may not work for the writer.
+        return (*outcome, RequestNoted(call.item, WorkRequest(RequestKind.FEEDBACK, writer, now, call.item)))
+    return outcome
 
 
 def _decide_open(call: SessionCalled, state: State, now: Instant) -> FactsOrRefusal:

@@ -254,7 +254,9 @@ async def build_context_report(
     comments = (*own_feedback, *await collector.list_comments(item))
     result["decisions"] = sorted(comments, key=lambda entry: entry.get("at") or "", reverse=True)
     result["notes"] = await collector.list_notes(item)
-    session_items = [*dict.fromkeys((item, *list_surrounding_items(item, work)))]
+    # A runner checks who has written on the issue and its nearest plans, and nowhere else.
+    surrounding_items = nearest_plans if caller.grant.only else list_surrounding_items(item, work)
+    session_items = [*dict.fromkeys((item, *surrounding_items))]
     sessions = await read_sessions(caller, session_items, params.size, collector.left_out)
     result["sessions"] = sessions["sessions"]
     result["session_notes"] = sessions["session_notes"]

@@ -129,3 +129,18 @@ def test_agent_that_looks_up_another_issue_does_not_get_a_colleagues_session_not
     context = read_as_agent(harness, issue, other)
     assert "Mind the peas." in context
     assert WORDS not in context
+
+
+@pytest.mark.parametrize("profile", [{}, {"includes_writers": True}])
+def test_running_agent_reads_a_colleagues_session_note_on_its_issue_only_once_it_is_allowed(profile):
+    harness = LaptopHarness(**profile)
+    issue, _ = start_agent(harness)
+    harness.act_and_settle(acts.Comment, "anna", issue, "/ecos session --create-distributed")
+    harness.act_and_settle(acts.Comment, "sam" if profile else "anna", issue, "/ecos session --note Mind the peas.")
+    assert "Mind the peas." in read_as_agent(harness, issue)
+    harness.act_and_settle(acts.Comment, "tom", issue, f"/ecos session --note {WORDS}")
+
+    with pytest.raises(UserMistake, match="nobody has allowed you to read that"):
+        read_as_agent(harness, issue)
+    harness.ask(Allow(issue))
+    assert WORDS in read_as_agent(harness, issue)
