@@ -141,7 +141,7 @@ def test_commands_other_than_demo_sandbox_and_simulate_load_nothing_of_the_lab()
     """``doctor`` and ``orchestrate`` import the trial and the simulated GitHub only when these are needed."""
     lab_commands = ("demo", "sandbox", "simulate")
     modules = {entry.import_path for name, entry in COMMANDS_BY_NAME.items() if name not in lab_commands}
-    program = f"import sys, bot.cli.main, {', '.join(sorted(modules))}; print(*sys.modules)"
+    program = f"import sys, bot.cli.main, bot.cli.group, {', '.join(sorted(modules))}; print(*sys.modules)"
 
     loaded = subprocess.check_output([sys.executable, "-c", program], encoding="utf-8").split()
 

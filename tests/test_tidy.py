@@ -31,7 +31,7 @@ CODE = sorted((ROOT / "bot").rglob("*.py"))
 # The import linter does not see these. For each module: the modules of ecos that it imports by name, and why.
 IMPORTS_BY_NAME: dict[str, tuple[set[str], str]] = {
     "bot.api.mcp_server": (set(), "it only loads the package mcp, which is slow to import"),
-    "bot.cli.main": (
+    "bot.cli.group": (
         {entry.import_path for entry in COMMANDS_BY_NAME.values()},
         "only the command that runs is imported",
     ),

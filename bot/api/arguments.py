@@ -5,7 +5,8 @@ from typing import Annotated, Any, Literal, NamedTuple, TypedDict, cast
 from msgspec import Meta, Struct
 
 from bot.basics.errors import UserMistake
-from bot.config.messaging import EVENTS_TOPIC, QUEUES
+from bot.config.messaging import EVENTS_TOPIC
+from bot.config.variables import QUEUES
 
 JsonObject = dict[str, Any]
 Item = Annotated[str, Meta(max_length=300, description="REPO#12, owner/repo#12 or its URL")]

@@ -38,8 +38,8 @@ from bot.cluster.untrusted.service import PbftService
 from bot.cluster.untrusted.status import DroppedMessagesCollector
 from bot.cluster.untrusted.timeouts import PbftTimeouts
 from bot.config.folder import get_own_writes_path, get_sessions_path, get_sleeps_path, load_or_create_replica_id
-from bot.config.messaging import CREWS_QUEUE, IMPORTS_QUEUE
 from bot.config.settings import Settings
+from bot.config.variables import CREWS_QUEUE, IMPORTS_QUEUE
 from bot.crews.matching import WordMatcher
 from bot.crews.port import Crews
 from bot.crews.settings import EXTRACTIVE

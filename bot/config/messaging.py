@@ -8,9 +8,9 @@ from urllib.parse import urlsplit
 from bot.basics.errors import Misconfigured
 from bot.basics.vocabulary import Duration
 from bot.config.values import parse_whole_number, quote_unless_secret, validate_http_url
+from bot.config.variables import CREWS_QUEUE, IMPORTS_QUEUE, QUEUES
 
 EVENTS_TOPIC = "ecosystem_events"
-CREWS_QUEUE, IMPORTS_QUEUE = QUEUES = ("crews", "imports")
 MAX_REQUEST_SECONDS = 600
 """The largest value that ``ECOS_REQUEST_DEADLINE`` may have."""
 MIN_TOOL_DEADLINE = Duration(30_000)

@@ -6,9 +6,8 @@ from collections.abc import Mapping
 from bot.basics.errors import Misconfigured
 from bot.basics.record import Record
 from bot.config.values import parse_yes_or_no, validate_http_url
+from bot.config.variables import ARXIV_API, CROSSREF_API
 
-ARXIV_API = "https://export.arxiv.org/api/query"
-CROSSREF_API = "https://api.crossref.org"
 FAKES_PATH = "/_stand-ins"
 """The path under which the sandbox serves its simulated arXiv and Crossref."""
 

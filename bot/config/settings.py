@@ -15,7 +15,6 @@ from bot.config.group import GroupFile
 from bot.config.host import validate_listen_host
 from bot.config.messaging import (
     LOOPBACK_HOSTS,
-    QUEUES,
     McpSettings,
     extract_host,
     parse_local_queues,
@@ -35,6 +34,7 @@ from bot.config.variables import (
     PLANNER_VARIABLE,
     PRIVATE_KEY_PATH_VARIABLE,
     PRIVATE_KEY_VARIABLE,
+    QUEUES,
     REVIEWER_VARIABLE,
     VARIABLES,
     get_data_dir,

@@ -3,14 +3,15 @@
 import re
 from collections.abc import Mapping
 from pathlib import Path
+from typing import NamedTuple
 
-from bot.basics.record import Record
-from bot.config.messaging import QUEUES
-from bot.config.research import ARXIV_API, CROSSREF_API
 from bot.text.github_tokens import TOKEN_START
 
 USER_TOKEN_VARIABLES = ("GH_TOKEN", "GITHUB_TOKEN")
 GITHUB_API = "https://api.github.com"
+ARXIV_API = "https://export.arxiv.org/api/query"
+CROSSREF_API = "https://api.crossref.org"
+CREWS_QUEUE, IMPORTS_QUEUE = QUEUES = ("crews", "imports")
 DEFAULT_DATA_DIR = ".ecos"
 DEMO_CONFIG_VARIABLE = "ECOS_DEMO_CONFIG"
 """The folder with a demo's scripted profile and accepted test commands. Only ecos sets this."""
@@ -33,7 +34,7 @@ CREDENTIAL_NAME = re.compile(
 _GITHUB_TOKEN_PATTERN = re.compile(TOKEN_START)
 
 
-class EnvironmentVariable(Record):
+class EnvironmentVariable(NamedTuple):
     """An environment variable that ecos reads. Each is one row of the table in docs/reference/configuration.md."""
 
     name: str

@@ -13,7 +13,7 @@ from bot.basics.errors import Outage
 from bot.basics.record import Record
 from bot.basics.vocabulary import Instant
 from bot.config.folder import get_events_path
-from bot.config.messaging import QUEUES
+from bot.config.variables import QUEUES
 from bot.log.history import HistoryReader
 from bot.log.port import Log
 from bot.messaging.access import RepositoryAccess

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 
 import click
 
+from bot.cli.group import ecos
 from bot.cli.index import COMMANDS_BY_HEADING, Entry
-from bot.cli.main import ecos
 
 _HEAD = """\
 <!-- Written by `REWRITE=1 pytest tests/cli/test_terminal_page.py`, which otherwise fails when it is stale. -->

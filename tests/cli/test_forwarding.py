@@ -139,8 +139,8 @@ async def test_forwarded_command_loads_neither_the_state_nor_templates(tmp_path)
 
     modules = {line.rpartition("|")[2].strip() for line in result.stderr.splitlines()}
     assert "Guide" in result.stdout
-    assert "click" in modules
-    assert modules & {"bot.state.model", "apsw", "asyncio", "jinja2", "rich", "structlog"} == set()
+    assert "http.client" in modules
+    assert modules & {"bot.state.model", "apsw", "asyncio", "click", "jinja2", "msgspec", "rich", "structlog"} == set()
 
 
 @pytest.mark.guard

@@ -9,7 +9,7 @@ import pytest
 
 from bot import __version__
 from bot.basics.vocabulary import UserId
-from bot.cli import main
+from bot.cli import group
 from bot.cli.client.ledger import LedgerView
 from bot.log.memory import MemoryHistory
 from bot.record.observed import AppIdentitySeen
@@ -46,7 +46,7 @@ def without_json(context: click.Context) -> Iterator[str]:
 
 @pytest.mark.slow
 def test_every_command_has_json_option_unless_listed_as_exception() -> None:
-    lacking = {*without_json(click.Context(main.ecos, info_name="ecos", **main.ecos.context_settings))}
+    lacking = {*without_json(click.Context(group.ecos, info_name="ecos", **group.ecos.context_settings))}
 
     assert lacking == WITHOUT_JSON.keys()
 

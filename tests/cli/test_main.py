@@ -13,6 +13,7 @@ from bot import __version__
 from bot.basics.errors import BrokenInvariant
 from bot.basics.vocabulary import Language
 from bot.cli import main as terminal
+from bot.cli.group import HELP_WIDTH
 from bot.cli.index import COMMANDS_BY_NAME
 from bot.cli.plans.comment_commands import catalogue_command
 from bot.commands import catalogue
@@ -34,7 +35,7 @@ def test_help_describes_everyday_commands_and_names_all_others(ecos: Ecos) -> No
     assert all(f"  ecos {name}" in everyday for name in names)
     assert COMMANDS_BY_NAME.keys() - names <= set(re.findall(r"\w+", others))
     assert COMMANDS_BY_NAME["untrack"].summary not in told.out
-    assert max(map(len, told.out.splitlines())) <= terminal.HELP_WIDTH
+    assert max(map(len, told.out.splitlines())) <= HELP_WIDTH
     assert ecos("help") == told
 
 
@@ -46,7 +47,7 @@ def test_help_all_describes_every_command_also_those_of_the_catalogue(ecos: Ecos
     assert {
         row.name for row in catalogue.list_command_specs() if CommandPlace.TERMINAL in row.places
     } <= COMMANDS_BY_NAME.keys()
-    assert max(map(len, lines)) <= terminal.HELP_WIDTH
+    assert max(map(len, lines)) <= HELP_WIDTH
 
 
 def test_list_of_subcommands_cuts_no_sentence_off(ecos: Ecos) -> None:

@@ -12,6 +12,7 @@ from types import SimpleNamespace
 import click
 import pytest
 
+from bot.cli import group
 from bot.cli import main as terminal
 from bot.cli.agents import crewai_install
 from bot.cli.client.running_demo import (
@@ -134,7 +135,7 @@ def test_demo_replaces_github_token_and_accepted_tests_but_keeps_profiles_and_ag
 
 def test_all_commands_in_the_demo_exclusion_lists_exist() -> None:
     for words in COMMANDS_NEVER_USING_DEMO | COMMANDS_PREFERRING_SCAN:
-        command: click.Command | None = terminal.ecos
+        command: click.Command | None = group.ecos
         for word in words.split():
             assert isinstance(command, click.Group)
             command = command.get_command(click.Context(command), word)

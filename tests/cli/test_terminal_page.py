@@ -8,8 +8,8 @@ import click
 import pytest
 
 from bot.cli.client.ledger import get_app_or_default
+from bot.cli.group import ecos
 from bot.cli.index import COMMANDS_BY_NAME, COMMENT_COMMANDS_MODULE
-from bot.cli.main import ecos
 from bot.commands.command import CommandMistake
 from bot.commands.parser import parse_terminal_command
 from bot.orchestrator.inputs import name_lookup

@@ -8,7 +8,7 @@ import pytest
 
 from bot.basics.record import replace
 from bot.basics.vocabulary import TextId
-from bot.cli.main import ecos
+from bot.cli.group import ecos
 from bot.commands.catalogue import list_command_specs, map_spellings_to_names
 from bot.commands.command import CommandMistake
 from bot.commands.french_names import FRENCH_NAMES

@@ -18,7 +18,7 @@ from prometheus_client import CollectorRegistry, generate_latest
 
 from bot.app.operations import OPERATIONS
 from bot.basics.vocabulary import Language
-from bot.cli.main import ecos
+from bot.cli.group import ecos
 from bot.cluster import frame
 from bot.cluster.etcd import layout
 from bot.cluster.group.reports import Report

@@ -19,8 +19,7 @@ from bot.cli.client import remote
 from bot.cli.output.formatting import print_safe_text
 from bot.cli.terminal import pass_settings
 from bot.config.crews import read_crew_settings
-from bot.config.messaging import CREWS_QUEUE, IMPORTS_QUEUE
-from bot.config.variables import read_variables_with_defaults
+from bot.config.variables import CREWS_QUEUE, IMPORTS_QUEUE, read_variables_with_defaults
 from bot.crews.install_check import explain_missing_crewai, select_crew_python
 from bot.crews.shell import CrewPool
 from bot.github.app_auth import parse_configured_token

@@ -28,8 +28,7 @@ from bot.cli.plans.planning_agent import check_planning_agent, run_planning_agen
 from bot.cli.terminal import json_option, pass_environment
 from bot.commands.command import Command, CommandMistake
 from bot.commands.parser import parse_terminal_command
-from bot.config.messaging import CREWS_QUEUE
-from bot.config.variables import NO_AGENT, is_in_sandbox
+from bot.config.variables import CREWS_QUEUE, NO_AGENT, is_in_sandbox
 from bot.features.agents.split_drafts.texts import TEXTS as SPLIT_TEXTS
 from bot.features.agents.split_drafts.texts import EmptyPlanClosed
 from bot.features.plans.drafts.commands import Docs

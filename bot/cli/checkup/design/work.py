@@ -12,7 +12,7 @@ from bot.cli.checkup.design.model import (
     report_unchecked,
 )
 from bot.config.crews import BUDGET_VARIABLES
-from bot.config.messaging import CREWS_QUEUE, IMPORTS_QUEUE, QUEUES
+from bot.config.variables import CREWS_QUEUE, IMPORTS_QUEUE, QUEUES
 from bot.crews.model_client import INITIAL_BACKOFF_SECONDS
 from bot.crews.settings import EXTRACTIVE, CrewSettings
 from bot.state.feature_tables.agents import list_all_agents
