@@ -67,7 +67,8 @@ def list_attempt_requests(issue: IssueId, pull: IssueId | None, work: WorkModel)
 def _find_comment(repair: Request, pull: IssueId) -> RequestComment | None:
     """Return the comment or review that asks for ``repair``, if it is on ``pull``. Other threads have other readers."""
     comment = repair.review or (repair.comment if repair.thread in (None, pull) else None)
-    return RequestComment(comment, repair.text or (repair.wish and repair.wish.words.text)) if comment else None
+    text = repair.wish.words.text if repair.wish else repair.text
+    return RequestComment(comment, text) if comment else None
 
 
 def list_test_requests(pull: IssueId, state: State, asked: tuple[Actor, Instant] | None = None) -> list[WorkRequest]:
