@@ -36,7 +36,7 @@ async def test_cli_link_and_unlink_commands_execute_in_the_running_bot(
 
     assert linked[:2] == (
         0,
-        f"Linked: WAZAA#29 depends on FLUENCE#20. Undo: `/ecos {' '.join(UNLINK)}`.\n",
+        "Linked: WAZAA#29 depends on FLUENCE#20. Undo: `ecos unlink 'WAZAA#29' depends-on 'FLUENCE#20'`.\n",
     )
     assert again[:2] == (0, "Nothing to do: WAZAA#29 depends on FLUENCE#20 already.\n")
     assert "linked by command by " in why[1]
