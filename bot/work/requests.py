@@ -185,7 +185,7 @@ def _trace_to_plan(request: WorkRequest, work: WorkModel) -> WorkRequest:
 
 
 def _list_words_beside_task(issue: IssueId, work: WorkModel) -> list[WorkRequest]:
-    """List the comments and the edits of plans that the agent of ``issue`` reads, and who has resumed it or a plan.
+    """List the comments, plans and edits of plans that the agent of ``issue`` reads, and who has resumed it or a plan.
 
     Whoever has written, approved or allowed the issue since has allowed them for it.
     """
@@ -193,6 +193,8 @@ def _list_words_beside_task(issue: IssueId, work: WorkModel) -> list[WorkRequest
     requests = _list_noted(issue, state, RequestKind.FEEDBACK)
     for plan in () if find_script(issue, state) else list_nearest_plans(issue, work):
         requests += _list_noted(plan, state, RequestKind.EDIT, RequestKind.FEEDBACK)
+        if (written := state.items.get(plan)) and not written.author.bot:
+            requests.append(_build_request(RequestKind.TEXT, written.author, written.created_at, plan, state))
     for item in sorted({issue, *find_reachable(issue, work.find_containing_items)}):
         requests += _list_noted(item, state, RequestKind.RESUME)
     snapshot = state.items[issue]

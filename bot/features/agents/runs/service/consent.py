@@ -168,8 +168,9 @@ async def refuse_unallowed_words(caller: Caller, item: IssueId, people: NamedPeo
         return
     attempt = run.attempts[-1]
     unallowed = await fetch_unallowed(caller, people or NamedPeople(), item, find_repairable_pull(caller, item))
+    words = (request for request in unallowed if request.kind.has_words or request.kind is RequestKind.TEXT)
     # After a restart of the bot, a busy runner has not yet said for whom it works. It has checked the older words.
-    if any(request.kind.has_words and (people or request.at >= attempt.began) for request in unallowed):
+    if any(people or request.at >= attempt.began for request in words):
         raise UserMistake(
             "somebody has written on this issue or its plan since you began, and nobody has allowed you to read that. "
             "Go on with the task as your prompt has it."

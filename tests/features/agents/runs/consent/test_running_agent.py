@@ -8,7 +8,7 @@ from bot.lab.sandbox import acts
 from bot.messaging.tokens import ApiTokenGrant
 from bot.record.clients import AgentAttemptEnding
 from bot.runner_api.agent_tools import Context
-from bot.runner_api.consent import Allow, ReadContext
+from bot.runner_api.consent import Allow, CheckWords, ReadContext
 from tests.features.agents.runs.consent.harness import LaptopHarness
 from tests.features.agents.runs.run_harness import PROFILE
 
@@ -143,4 +143,17 @@ def test_running_agent_reads_a_colleagues_session_note_on_its_issue_only_once_it
     with pytest.raises(UserMistake, match="nobody has allowed you to read that"):
         read_as_agent(harness, issue)
     harness.ask(Allow(issue))
+    assert WORDS in read_as_agent(harness, issue)
+
+
+def test_colleagues_new_plan_reaches_no_agent_of_its_parts_until_it_is_allowed():
+    harness = LaptopHarness()
+    issue, job = start_agent(harness)
+    plan = harness.create_issue("sam", "WAZAA", "The garden", WORDS)
+    harness.act_and_settle(acts.Comment, "sam", issue, f"/ecos link {plan} as part-of")
+
+    with pytest.raises(UserMistake, match="nobody has allowed you to read that"):
+        read_as_agent(harness, issue)
+    assert "sam" in harness.ask(CheckWords(PROFILE, harness.works_for, job.item, job.text_digest))
+    harness.ask(Allow(plan))
     assert WORDS in read_as_agent(harness, issue)
