@@ -1,4 +1,4 @@
-# The public repositories behind the figures of docs/dev/benchmarks.md, for whoever repeats them. No program reads this.
+# The public repositories for the benchmarks of docs/dev/benchmarks.md that take some. No program reads this.
 
 # From an index of public repositories by file: the first with different owners and at most 500 files that need only
 # PyPI and npm. Six each have or had CLAUDE.md, AGENTS.md, .cursorrules and .kilocode/mcp.json, and one each has
@@ -8,37 +8,35 @@
 # checks, or else a wrong name, path or syntax. Each command had five minutes, on Linux with Node 22 and Hugo 0.162.
 # A --wrapper turned off install scripts and the checks' network, reused node_modules, and left out PyTorch.
 real-repositories:
-  darkyy92/pokemon-type-chart@50a8bb1: "guarded"
-  darkyzowo/machina@6a275e8: "missed: the proposed tasks need an installation, and ecos leaves out make harness-test as possibly harmful"
-  darkzerox/Darkxee-Poe2Filter@ffef5b3: "missed: no proposal for a build script that only a workflow names"
-  darlanOpens/Transforme-Atendimento-em-Crescimento@85871ef: "guarded"
-  darland6/trader-tracker@cbd634c: "guarded, with 6 old failures"
-  darlanleite/ovelhinha@51e3bbf: "guarded, with 1 old failure"
-  # This project is not named, since one of its files has abusive text.
-  unnamed: "missed: it imports a package that it does not declare, so no test loads"
-  ChristopheAI/Codex@0a28409: "missed: just check checks only white space, and ecos leaves out the validator as possibly harmful"
-  ChristophOtto/0g-project-template@da84afb: "nothing to run"
-  ChristophP/timekeeper@8e31191: "guarded"
-  ChristophRettinger/MA01.ChromeTabExtension@34d6e37: "nothing to run"
-  Christophe1997/agent-extentions@733049d: "nothing to run"
-  007-jadid/solid-cms-starter@90a78af: "missed offline: a locked version was not available"
-  00app/00-ULM@9492da5: "guarded"
-  0113bernoyoun/claude-auto-worker@ba6623e: "guarded by an added rule: Jest never ended"
-  01builders/binary.builders@b20c4de: "guarded"
-  01dashmike/Parent-Helper-5@c1402d1: "guarded"
-  024fuko-blip/my-health-app@9b4042e: "missed offline: Prisma's client could not be generated"
-  01esyaLebedeva/tsx_viewer@3bc9f79: "guarded by an added rule: old errors of tsc"
-  0xlynett/piercer@bffa944: "guarded by an added rule: a member of a bun workspace has tests but no script"
-  1personazh1/1personazh1.github.io@2da6ffe: "missed offline: its build downloads Hugo"
-  3C0D/copy-new@8257822: "missed: no proposal for a script that calls PyInstaller"
-  3aemon-alt/agent-cowork@7f3ae6d: "guarded"
-  8000tank/deepseek-quickstart@2ea1770: "guarded, with 3 old failures"
-  0-MrDeer-0/data_analysis_system@d2912a1: "nothing to run"
-  beabzk/ethioqen@addfbbb: "guarded"
-  001AM/llmstackwatch-python@a6ad97a: "missed: the tests import a wrong name, and old errors of flake8 keep mypy from running"
-  0-ALIK/checkin-tracker-api@5afcec4: "missed offline: Prisma's client could not be generated. Broken off."
-  ColeDeanShepherd/Nexodo@272ec3a: "missed: its test script names a folder from which the tests have moved"
-  allenporter/flux-local@fd493cf: "guarded, with 27 old failures"
+  - darkyy92/pokemon-type-chart@50a8bb1
+  - darkyzowo/machina@6a275e8
+  - darkzerox/Darkxee-Poe2Filter@ffef5b3
+  - darlanOpens/Transforme-Atendimento-em-Crescimento@85871ef
+  - darland6/trader-tracker@cbd634c
+  - darlanleite/ovelhinha@51e3bbf
+  - ChristopheAI/Codex@0a28409
+  - ChristophOtto/0g-project-template@da84afb
+  - ChristophP/timekeeper@8e31191
+  - ChristophRettinger/MA01.ChromeTabExtension@34d6e37
+  - Christophe1997/agent-extentions@733049d
+  - 007-jadid/solid-cms-starter@90a78af
+  - 00app/00-ULM@9492da5
+  - 0113bernoyoun/claude-auto-worker@ba6623e
+  - 01builders/binary.builders@b20c4de
+  - 01dashmike/Parent-Helper-5@c1402d1
+  - 024fuko-blip/my-health-app@9b4042e
+  - 01esyaLebedeva/tsx_viewer@3bc9f79
+  - 0xlynett/piercer@bffa944
+  - 1personazh1/1personazh1.github.io@2da6ffe
+  - 3C0D/copy-new@8257822
+  - 3aemon-alt/agent-cowork@7f3ae6d
+  - 8000tank/deepseek-quickstart@2ea1770
+  - 0-MrDeer-0/data_analysis_system@d2912a1
+  - beabzk/ethioqen@addfbbb
+  - 001AM/llmstackwatch-python@a6ad97a
+  - 0-ALIK/checkin-tracker-api@5afcec4
+  - ColeDeanShepherd/Nexodo@272ec3a
+  - allenporter/flux-local@fd493cf
 
 # With Go 1.26, and with pytest 9.2, freezegun and coverage. prepare.sh takes the place of an installation.
 earlier-tests:
@@ -67,12 +65,6 @@ forecast:
   - [python-poetry/poetry, python-trio/trio]
   - [scrapy/scrapy, spf13/cobra]
   - [tokio-rs/axum, tokio-rs/tokio]
-
-# Repositories of the owner simonw, chosen as likely to use each other.
-who-uses-whom:
-  [datasette, datasette.io, datasette-app, datasette-auth-tokens, datasette-cluster-map, datasette-graphql,
-   datasette-vega, db-to-sqlite, dclient, django-sql-dashboard, djp, llm, llm-gemini, s3-credentials, shot-scraper,
-   showboat, simonwillisonblog, sqlite-migrate, sqlite-utils, til]
 
 # Chosen by their kind before ecos ran on any.
 file-history:
