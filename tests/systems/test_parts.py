@@ -166,7 +166,10 @@ def test_find_program_ignores_current_folder_on_path(tmp_path: Path, monkeypatch
 
 @pytest.mark.parametrize(
     ("windows", "line"),
-    [(False, """ECOS_DATA_DIR='Zoé'"'"'s $x' '{}' serve"""), (True, "$env:ECOS_DATA_DIR='Zoé''s $x'; & '{}' serve")],
+    [
+        (False, """ECOS_DATA_DIR='Zoé'"'"'s $x' '{}' serve"""),
+        (True, """$env:ECOS_DATA_DIR='Zoé''s $x'; & "{}" serve"""),
+    ],
 )
 def test_printed_command_line_uses_full_program_path_and_platform_quoting(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, windows: bool, line: str
