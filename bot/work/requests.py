@@ -24,8 +24,9 @@ from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.plan_feedback import PLAN_FEEDBACK
 from bot.state.feature_tables.recurring_changes import RECURRING_CHANGES, RecurringChange
 from bot.state.feature_tables.repair_causes import list_open_repair_requests
-from bot.state.feature_tables.repairs import Request, is_agent_pull
+from bot.state.feature_tables.repairs import Request, is_agent_pull, is_persons_pull
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, find_script, lacks_required_label
+from bot.state.feature_tables.shared_runs import find_joined_pull, list_pull_members
 from bot.state.model import State
 from bot.work.graph import find_reachable
 from bot.work.status import WorkModel
@@ -146,12 +147,19 @@ def attach_consents(request: WorkRequest, state: State) -> WorkRequest:
 def _list_task_requests(issue: IssueId, work: WorkModel) -> Iterator[WorkRequest]:
     """Yield the requests of whoever has written ``issue``, and of whoever has given it to agents."""
     state = work.state
-    snapshot = state.items[issue]
-    approval = find_current_approval(issue, state)
-    writer = approval.by if approval and snapshot.author.bot else snapshot.author
-    text = _build_request(RequestKind.TEXT, writer, snapshot.created_at, issue, state)
+    text = _build_text_request(issue, state)
     for request in (text, *_list_start_requests(issue, state)):
-        yield _trace_to_plan(request, work) if snapshot.author.bot and request.by.id == writer.id else request
+        yield (
+            _trace_to_plan(request, work) if state.items[issue].author.bot and request.by.id == text.by.id else request
+        )
+
+
+def _build_text_request(item: IssueId, state: State) -> WorkRequest:
+    """Return the request of whoever has written ``item``. For what a bot has filed, that is who has approved it."""
+    snapshot = state.items[item]
+    approval = find_current_approval(item, state)
+    writer = approval.by if approval and snapshot.author.bot else snapshot.author
+    return _build_request(RequestKind.TEXT, writer, snapshot.created_at, item, state)
 
 
 def _list_start_requests(issue: IssueId, state: State) -> list[WorkRequest]:
@@ -185,16 +193,20 @@ def _trace_to_plan(request: WorkRequest, work: WorkModel) -> WorkRequest:
 
 
 def _list_words_beside_task(issue: IssueId, work: WorkModel) -> list[WorkRequest]:
-    """List the comments, plans and edits of plans that the agent of ``issue`` reads, and who has resumed it or a plan.
+    """List the comments, plans and other issues that the agent of ``issue`` reads, and who has resumed it or a plan.
 
     Whoever has written, approved or allowed the issue since has allowed them for it.
     """
     state = work.state
     requests = _list_noted(issue, state, RequestKind.FEEDBACK)
     for plan in () if find_script(issue, state) else list_nearest_plans(issue, work):
-        requests += _list_noted(plan, state, RequestKind.EDIT, RequestKind.FEEDBACK)
-        if (written := state.items.get(plan)) and not written.author.bot:
-            requests.append(_build_request(RequestKind.TEXT, written.author, written.created_at, plan, state))
+        requests += (*_list_description_requests(plan, work), *_list_noted(plan, state, RequestKind.FEEDBACK))
+    if joined_pull := find_joined_pull(issue, state):
+        others = (other for other in list_pull_members(joined_pull, state) if other != issue)
+        requests += (edit for other in others for edit in _list_noted(other, state, RequestKind.EDIT))
+    elif is_persons_pull(issue, state):
+        for closed in work.get_neighbours(issue).closes:
+            requests += _list_description_requests(closed, work)
     for item in sorted({issue, *find_reachable(issue, work.find_containing_items)}):
         requests += _list_noted(item, state, RequestKind.RESUME)
     snapshot = state.items[issue]
@@ -204,6 +216,15 @@ def _list_words_beside_task(issue: IssueId, work: WorkModel) -> list[WorkRequest
     if approval := find_current_approval(issue, state):
         consents.append(Consent(approval.by, approval.at, approval.at))
     return [request if request.item == issue else _add_consents(request, consents) for request in requests]
+
+
+def _list_description_requests(item: IssueId, work: WorkModel) -> list[WorkRequest]:
+    """List who has written and edited ``item``, whose description an agent reads beside its task."""
+    state = work.state
+    requests = _list_noted(item, state, RequestKind.EDIT)
+    if item in state.items and not (text := _build_text_request(item, state)).by.bot:
+        requests.append(_trace_to_plan(text, work) if state.items[item].author.bot else text)
+    return requests
 
 
 def _list_plan_feedback(issue: IssueId, state: State) -> Iterator[WorkRequest]:
