@@ -386,7 +386,7 @@ def restoring(stage: ActionHarness, crossed: bool = False) -> WriteTask:
 def edited_lines(stage: ActionHarness, found: str = PLAN) -> WriteTask:
     written(stage, set_section(found, LINK_THEORY_ASPECT, TEXT))
     action = EditLines(stage.item, TextId("old"), TextId("new"), Actor(stage.me, "anna"), START)
-    return stage.task(action, text=CROSSED, restored=PLAN.replace("it", "it (#3)"), over=PLAN)
+    return stage.task(action, text=CROSSED, restored=PLAN.replace("it", "it (#3)"), over=PLAN, present=True)
 
 
 def an_edit_that_crossed(stage: ActionHarness) -> WriteTask:

@@ -38,7 +38,8 @@ async def write_edited_lines(task: WriteTask) -> WriteResult:
     if not task.present:
         return replace(done, text=None)
     body = diff.replace_text_in_body(current.body, task.over, task.restored)
-    if body is not None and task.tries.uncertain and task.tries.first is not None:
+    is_tick = isinstance(task.action, EditLines) and bool(task.action.boxes)
+    if is_tick and body is not None and task.tries.uncertain and task.tries.first is not None:
         last_edit = await fetch_last_body_edit(task)
         if not isinstance(last_edit, CallSuccess):
             return postpone_or_give_up(task, last_edit)
