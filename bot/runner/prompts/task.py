@@ -14,7 +14,7 @@ from bot.runner.prompts.siblings import SiblingNote, render_siblings_section
 from bot.runner_api.agent_tools import (
     ContextReport,
 )
-from bot.system.terminal import WINDOWS, substitute_program_name
+from bot.system.terminal import substitute_program_name
 from bot.text.agent_reports import CHANGED_TESTS_PREFIX, NO_CHANGE_PREFIX
 from bot.text.templates import MessageTemplates
 
@@ -41,19 +41,19 @@ The current folder is a git worktree of {repository}, on a branch for this {kind
 - You may change or drop what a test expects in two cases: the issue or a maintainer asks for other behaviour, or asks
   to make a failing test pass whose expectation is wrong. Then say which tests and why, in a paragraph of your summary
   that begins with "{changed_tests}". If any other test seems wrong and blocks your work, leave it as it is,
-  run `ecos ask '{item}' {quote}The test NAME seems wrong: REASON{quote}`, and exit. That is a good result.
+  run `ecos ask '{item}' 'The test NAME seems wrong: REASON'`, and exit. That is a good result.
 - If the issue needs no change, change nothing, and begin your summary with "{no_change}", followed by your evidence.
 
 {decide}
 
 Nobody reads your output while you work. These commands reach people, as do tools of the same names:
 
-- `ecos ask '{item}' {quote}QUESTION{quote}`, also if the work is not for an agent. Then exit.
+- `ecos ask '{item}' 'QUESTION'`, also if the work is not for an agent. Then exit.
   If you cannot run commands, or were refused a permission that the work needs, begin your summary with "{question}"
   instead. Do not work around such a refusal.
 - `ecos block '{item}' 'REPO#N'` if that issue must be done first. Then exit.
-- `ecos note '{item}' {quote}TEXT{quote}` for whoever works on this or a dependent issue next.
-- `ecos discovered {quote}TITLE{quote}` files other work that you found.
+- `ecos note '{item}' 'TEXT'` for whoever works on this or a dependent issue next.
+- `ecos discovered 'TITLE'` files other work that you found.
 
 Before you exit, write a short summary in the language of the issue: what changed and why, and your doubts.
 {scope}
@@ -238,8 +238,6 @@ def render_prompt(situation: AttemptSituation, context: ContextReport) -> str:
     """Return the prompt. Any field of ``context`` may be missing."""
     task = substitute_program_name(_TASK_TEMPLATE).format(
         item=situation.item,
-        # cmd knows only double quotes, between which a POSIX shell would run the backticks of a text.
-        quote='"' if WINDOWS else "'",
         repository=situation.item.partition("#")[0],
         kind="pull request" if situation.is_persons_pull else "issue",
         base=situation.base,
