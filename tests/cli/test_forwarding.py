@@ -96,7 +96,8 @@ async def serve(folder):
 
 @pytest.fixture(autouse=True)
 def narrow_screen_on_slow_machine(monkeypatch):
-    monkeypatch.setattr(forwarding, "TIMEOUT_SECONDS", 600)
+    for name in ("TIMEOUT_SECONDS", "PLAN_TIMEOUT_SECONDS"):
+        monkeypatch.setattr(forwarding, name, 600)
     for name, value in {"TERM": "xterm", "COLUMNS": "61", "LINES": "30"}.items():
         monkeypatch.setenv(name, value)
     for name in ("NO_COLOR", "FORCE_COLOR", "COLORTERM"):
@@ -134,6 +135,7 @@ async def test_command_keeps_its_own_folder_errors_and_help(tmp_path, monkeypatc
 
 async def test_forwarded_command_loads_neither_the_state_nor_templates(tmp_path):
     async with serve(tmp_path) as environment:
+        await run(environment, "status docs#3")  # A slow machine's bot may take too long for its first answer.
         command = [sys.executable, "-X", "importtime", "-m", "bot", "status", "docs#3"]
         result = await asyncio.to_thread(subprocess.run, command, capture_output=True, text=True, env=environment)
 

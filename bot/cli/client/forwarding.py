@@ -21,8 +21,10 @@ from bot.config.variables import get_data_dir
 from bot.system.terminal import get_program_name, understands_escape_codes
 
 FORWARDED_COMMANDS = ("status", "ready", "brief", "why", "graph", "plan")
-TIMEOUT_SECONDS = 20
-"""The time to wait for the bot. It is longer than ``ecos plan`` waits for GitHub's checks."""
+TIMEOUT_SECONDS = 5
+"""The time to wait for the bot, which may be frozen."""
+PLAN_TIMEOUT_SECONDS = 20
+"""The same for ``ecos plan``, for which the bot waits up to 15 s for GitHub."""
 _FORWARDED_VARIABLES = ("ECOS_GITHUB_API_URL", "ECOS_REQUEST_DEADLINE", "HOME", "XDG_STATE_HOME", "NO_COLOR")
 """The variables that these commands read. None is a secret."""
 _VARIABLES_OF_OTHER_CALLERS = ("ECOS_URL", "ECOS_TOKEN", "ECOS_CLAIM")
@@ -69,10 +71,11 @@ def forward_command(words: Sequence[str], environment: Mapping[str, str]) -> int
         return None
     if not os.path.exists(get_bot_address_path(get_data_dir(environment))):  # noqa: PTH110 it raises nothing
         return None
+    timeout = PLAN_TIMEOUT_SECONDS if words[0] == "plan" else TIMEOUT_SECONDS
     output = None
     with suppress(EcosError, UnicodeError):  # The command itself says what is wrong.
         request = _build_request(words, environment)
-        answer = send_operator_request(environment, request, TIMEOUT_SECONDS, path="/terminal")
+        answer = send_operator_request(environment, request, timeout, path="/terminal")
         output = cast("CommandOutput", answer)
     if not output:
         return None

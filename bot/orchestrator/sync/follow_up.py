@@ -47,6 +47,8 @@ PAUSE_PER_LINK_MS = 2
 A change to one sub-issue has its parent compared, which reads all sub-issues. Without the pause, a burst of
 webhooks for them would cost the square of their number.
 """
+MAX_PAUSE_MS = 4_000
+"""The pause delays what follows for other items too."""
 ITEMS_PER_YIELD = 20
 """The worker lets other coroutines run after this many items."""
 
@@ -116,7 +118,9 @@ class FollowUps(FeatureWorker):
         """Return how long to gather changes before the next pass, after one that has read ``read_items``."""
         state = self._context.state
         most_links = max((len(state.links_of[item]) for item in read_items if has_many_links(item, state)), default=0)
-        return max(most_links * PAUSE_PER_LINK_MS, BACKLOG_PAUSE if len(self._dirty) > LARGE_COUNT else 0)
+        return max(
+            min(most_links * PAUSE_PER_LINK_MS, MAX_PAUSE_MS), BACKLOG_PAUSE if len(self._dirty) > LARGE_COUNT else 0
+        )
 
     async def _mark_changed_items(self) -> Collection[IssueId]:
         """Mark the items as dirty that may have changed since the last call, and return those that were compared.
