@@ -57,6 +57,6 @@ def sanitize_quotation(words: str) -> str:
 
 
 def _defuse_urls_mentions_and_commands(line: str) -> str:
-    """Replace URLs with an ellipsis, and remove the ``@`` of mentions and the ``/`` of commands."""
+    """Replace URLs with an ellipsis, remove the ``@`` of mentions, and remove or replace the ``/`` of commands."""
     line = _URL.sub("…", unicodedata.normalize("NFC", line)).replace("@", "")
     return _COMMAND_SIGN.sub(lambda sign: "" if sign["for_ecos"] else _DIVISION_SLASH, line)

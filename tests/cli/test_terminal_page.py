@@ -19,6 +19,7 @@ from tests.tidy_harness import ROOT
 
 PAGE = ROOT / "docs/reference/terminal.md"
 EXAMPLES = [line for entry in COMMANDS_BY_NAME.values() for line in entry.list_example_lines()]
+EXAMPLES += re.findall(r"(?m)^\$ (ecos .*?)(?: +# .*)?$", (ROOT / "README.md").read_text("utf-8"))
 
 
 def test_generated_terminal_reference_is_up_to_date():

@@ -22,6 +22,7 @@ from bot.record.policy import AgentRules
 from bot.runner_api import agent_tools as tools
 from tests.dashboard.visitor import URL, Visitor, parse_form_fields
 from tests.features.agents.claims.harness import AgentHarness
+from tests.features.agents.runs.consent.harness import LaptopHarness
 from tests.features.agents.runs.run_harness import CHORE, POLICY, PROFILE, WAZAA, RunHarness
 
 pytestmark = pytest.mark.slow
@@ -50,6 +51,11 @@ def ask_for_draft(harness: RunHarness) -> None:
     harness.comment_and_settle(OWNER, "WAZAA#29", "/ecos docs --summary")
 
 
+def ask_as_colleague(harness: LaptopHarness) -> None:
+    harness.open_issue("sam", labelled_by="sam")
+    harness.stay_connected()
+
+
 @dataclass(frozen=True)
 class Case:
     """What a page must show for one kind of need or step."""
@@ -61,6 +67,7 @@ class Case:
     arrange: Callable[[RunHarness], None] | None = None
     """Brings the need about. Without it, the page gets a made-up entry, whose sentence advises a command."""
     cause: TurnCause | None = None
+    build_harness: Callable[[], RunHarness] = RunHarness
 
 
 NEED_CASES = {
@@ -74,6 +81,7 @@ NEED_CASES = {
     NeedKind.STOPPED: Case('action="/actions/release"', arrange=stop_run),
     NeedKind.MANUAL_STEP: Case(">Close it on GitHub<", arrange=label_manual_task),
     NeedKind.STALLED: Case('action="/actions/split"', cause=TurnCause.UNSPLIT),
+    NeedKind.REQUEST: Case('action="/actions/allow"', arrange=ask_as_colleague, build_harness=LaptopHarness),
     NeedKind.REPAIR: Case(None),
     NeedKind.PIN: Case('href="/review/', is_for_readers=True),
     NeedKind.REVIEW: Case('href="/review/', is_for_readers=True, arrange=lambda _: None),
@@ -124,7 +132,7 @@ def assert_control(case: Case, owners_html: str, readers_html: str) -> None:
 @pytest.mark.parametrize("kind", NeedKind)
 def test_need_has_its_control_only_for_a_viewer_with_access(kind: NeedKind, monkeypatch: pytest.MonkeyPatch) -> None:
     case = NEED_CASES[kind]
-    harness = RunHarness()
+    harness = case.build_harness()
     if case.arrange:
         case.arrange(harness)
     else:

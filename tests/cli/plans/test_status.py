@@ -110,7 +110,7 @@ def test_plan_that_is_ready_for_review_names_the_command_for_that(show_on_termin
     night = NightHarness([Work("Store it")])
     night.do_next_issue()
 
-    assert f" plan 'gerivdb/{night.plan}'`" in show_on_terminal(night, night.plan)
+    assert f" plan '{night.plan}'`" in show_on_terminal(night, night.plan)
 
 
 def test_overview_says_which_plan_is_ready_for_review(show_on_terminal):
