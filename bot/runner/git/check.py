@@ -26,7 +26,7 @@ GitHub refuses a file of twice this size, so no profile can allow that.
 MAX_PROBLEMS_PER_MESSAGE = 10
 """The largest number of problems that one message names."""
 _MAX_NAMES_PER_PATH = 3
-_BATCH_BYTES = 16 * MEBIBYTE
+BATCH_BYTES = 16 * MEBIBYTE
 _CONFLICT_MARKER_PATTERN = re.compile(r"^(?:<{7,9}|>{7,9})(?: |\r?$)", re.MULTILINE)
 
 
@@ -207,7 +207,7 @@ def _split_into_batches(
     for versions in changed_files:
         batch.append(versions)
         batch_bytes += sum(sizes.get(object_id, 0) for object_id in _collect_object_ids([versions]))
-        if batch_bytes > _BATCH_BYTES:
+        if batch_bytes > BATCH_BYTES:
             yield batch
             batch = []
             batch_bytes = 0
@@ -250,8 +250,8 @@ def _check_contents(
     problems: dict[str, PathProblem | NamedSecrets] = {}
     for versions in batch:
         path = versions[0].path
-        text = _decode_content(contents[versions[0].new_id])
-        earlier_texts = [_decode_content(contents.get(change.old_id, b"")) for change in versions]
+        text = decode_content(contents[versions[0].new_id])
+        earlier_texts = [decode_content(contents.get(change.old_id, b"")) for change in versions]
         find_secrets = rules.secrets.find_known_secret_values if rules.is_allowed(path) else rules.secrets.find
         secrets = find_secrets(text)
         marker_count = 0 if rules.is_allowed(path) else len(_CONFLICT_MARKER_PATTERN.findall(text))
@@ -283,6 +283,6 @@ def _check_local_paths(path: str, text: str, earlier_texts: Sequence[str], rules
     return None
 
 
-def _decode_content(content: bytes) -> str:
+def decode_content(content: bytes) -> str:
     # Without its zero bytes, the UTF-16 that PowerShell writes reads like ASCII.
     return content.replace(b"\0", b"").decode(errors="replace")

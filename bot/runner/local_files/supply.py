@@ -13,6 +13,7 @@ from bot.runner.git.clone import ORIGIN_REF_PREFIX
 from bot.runner.git.fresh_checkout import BaseCommit
 from bot.runner.git.local_files import LocalFiles
 from bot.runner.git.program import Git
+from bot.runner.git.unpushed_secrets import refuse_unpushed_secrets
 from bot.runner.github.pushes import CommitAccounts, fetch_commit_accounts
 from bot.runner.github.remote import RemoteRepository
 from bot.runner.libraries.siblings import Sibling
@@ -35,12 +36,16 @@ async def supply_local_files(
     Each run that builds on the result gets the same, also that of the base itself. What this machine has added to
     ``head`` needs no new call. Every run of unmerged code begins here, so this also raises CommitsNotAllowed.
     """
-    await check_unmerged_pushes(parts, list_run_heads(base, head, siblings))
+    run_heads = list_run_heads(base, head, siblings)
+    has_push_of_others = await check_unmerged_pushes(parts, run_heads)
     paths = tuple(parts.profile.local_files_for(base.repository))
     variables = tuple(list_secret_variables(parts.profile, parts.environment, base.repository))
     if not (paths or variables):
+        if has_push_of_others:  # An agent may have left a key from its own settings.
+            await _check_clones(parts, run_heads)
         return replace(base, local_files=LocalFiles())
-    if await _has_foreign_code(parts, base, head, siblings):
+    if await _has_foreign_code(parts, run_heads):
+        await _check_clones(parts, run_heads)
         return replace(base, local_files=LocalFiles(withheld=paths, withheld_variables=variables))
     files = await asyncio.to_thread(read_local_files, parts.profile, base.repository, parts.environment)
     return replace(base, local_files=files)
@@ -56,14 +61,25 @@ async def withhold_secret_variables(
     """Do what :func:`supply_local_files` does for a run that never gets files, and in which ``reviewer`` may start."""
     profiles = filter(None, (parts.profile, reviewer))
     names = {name for row in profiles for name in list_secret_variables(row, parts.environment, base.repository)}
-    is_withheld = names and await _has_foreign_code(parts, base, head, siblings)
-    return replace(base, local_files=LocalFiles(withheld_variables=tuple(sorted(names)) if is_withheld else ()))
+    run_heads = list_run_heads(base, head, siblings)
+    if names and await _has_foreign_code(parts, run_heads):
+        await _check_clones(parts, run_heads)
+        return replace(base, local_files=LocalFiles(withheld_variables=tuple(sorted(names))))
+    return replace(base, local_files=LocalFiles())
 
 
-async def _has_foreign_code(parts: RunnerParts, base: BaseCommit, head: str, siblings: Sequence[Sibling]) -> bool:
+async def _check_clones(parts: RunnerParts, run_heads: Sequence[RunHead]) -> None:
+    """Raise Outage if an agent has left a secret in a clone of the run. A sibling is built in a checkout of its own."""
+    for repository, remote in {repository: remote for repository, remote, _ in run_heads}.items():
+        clone = parts.workspaces.get_clone(remote)
+        commits = [commit for name, _, commit in run_heads if name == repository]
+        await refuse_unpushed_secrets(clone, clone.git, commits, parts.build_publish_rules(repository))
+
+
+async def _has_foreign_code(parts: RunnerParts, run_heads: Sequence[RunHead]) -> bool:
     if parts.profile.makes_copies:
         return True
-    for run_head in list_run_heads(base, head, siblings):
+    for run_head in run_heads:
         if await _has_commits_of_others(parts, run_head):
             return True
     return False

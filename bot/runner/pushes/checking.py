@@ -30,10 +30,11 @@ from bot.runner_api.consent import MAX_REPORTED_PUSHES, Account, CheckPushes, Re
 from bot.runner_api.operations import CHECK_PUSHES
 
 
-async def check_unmerged_pushes(parts: RunnerParts, heads: Iterable[RunHead]) -> None:
-    """Check the commits of ``heads`` that no base branch has."""
+async def check_unmerged_pushes(parts: RunnerParts, heads: Iterable[RunHead]) -> bool:
+    """Check the commits of ``heads`` that no base branch has, and return whether somebody else has pushed any."""
     if not parts.item:  # It is a test of a base branch, or the user's own command.
-        return
+        return False
+    has_push_of_others = False
     for run_head in heads:
         work = await read_unmerged_work(parts, run_head)
         commits_by_push = await _group_by_push(work)
@@ -49,6 +50,9 @@ async def check_unmerged_pushes(parts: RunnerParts, heads: Iterable[RunHead]) ->
         for push, commits in commits_by_push.items():
             if push and _is_own(push, account):
                 record_own_commits(work.clone.path, (commit.sha for commit in commits))
+            else:
+                has_push_of_others = True
+    return has_push_of_others
 
 
 def _is_own(push: Push, account: TokenAccount | None) -> bool:

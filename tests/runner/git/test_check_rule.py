@@ -179,7 +179,7 @@ async def test_file_is_refused_only_for_a_problem_that_github_does_not_have(monk
     ],
 )
 async def test_all_files_are_checked_except_for_what_was_moved_or_merged_in(monkeypatch, files, parents, refused):
-    monkeypatch.setattr(check, "_BATCH_BYTES", 100)
+    monkeypatch.setattr(check, "BATCH_BYTES", 100)
     monkeypatch.setattr(check, "MAX_FILE_BYTES", 200)
     assert (await find_problems(files, *parents)).keys() == refused
 

@@ -1,6 +1,7 @@
 """Which runs get the local files, with real git and a simulated GitHub. No secret of theirs leaves the machine."""
 
 import itertools
+import re
 import shutil
 import sys
 from copy import replace
@@ -176,6 +177,34 @@ async def test_own_pull_request_gets_the_file_and_anothers_is_compared_with_a_ba
         assert "were tested without" in reasons["unchecked-commands"]
         assert "run the tests yourself" in reasons["unchecked-commands"]
         assert "(without .env)" in await morning.run_command("merge", f"shop/api#{opened.number}")
+
+
+@pytest.mark.parametrize("has_local_file", [True, False])
+async def test_anothers_pull_request_waits_while_the_clone_has_a_secret_that_an_agent_has_committed(
+    tmp_path, has_local_file
+):
+    async with open_morning(tmp_path, EnvKit) as morning:
+        machine, lab = morning.machine, morning.lab
+        secret = KEY if has_local_file else machine.parts.pulls.token()
+        if has_local_file:
+            give_env(machine, tmp_path / "shop.env")
+        leak = "git add -f .env; git commit -qm Work" if has_local_file else f"git commit --allow-empty -qm {secret}"
+        issue = lab.open("api", "Add work")
+        assert await machine.run_once(f"{WORK}; {leak}", [*morning.kit.test], issue) == ["pull-request"]
+        found = tmp_path / "found"
+        machine.configure(test=[("sh", "-c", f"git cat-file --batch-all-objects --batch > '{found}'")])
+
+        opened = lab.act(acts.OpenPull(REVIEWER, RepoName("shop", "api"), "Theirs", "", files={"a.py": ""}))
+        await lab.stage.rest()
+        await read_verdict(morning, f"shop/api#{opened.number}")
+
+        assert not (found.exists() and secret.encode() in found.read_bytes())
+        (refusal,) = {notice for notice in machine.notices if "an agent has left in git" in notice}
+        assert secret not in refusal
+        shutil.move(re.findall("move the folder (.+) to another place", refusal)[0], tmp_path / "moved")
+        lab.skip(3_600_000)
+        await morning.do_jobs()
+        assert secret.encode() not in found.read_bytes()
 
 
 async def test_commit_that_a_collaborator_pushes_under_the_operators_address_takes_the_file_from_the_workspace(

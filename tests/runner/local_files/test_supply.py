@@ -25,6 +25,7 @@ async def test_files_and_secret_variables_are_withheld_for_anothers_commit_in_he
         return run_head[-1] == cause
 
     monkeypatch.setattr(supply, "_has_commits_of_others", ask_git_and_github)
+    monkeypatch.setattr(supply, "_check_clones", check_clones := AsyncMock())
     steps = RepositorySteps(local_files={".env": str(tmp_path / "shop.env")})
     profile = AgentLaunchProfile(
         COPY_PROFILE if cause == "copy" else "coder", repositories={"acme/api": steps}, variables=("A_KEY",)
@@ -38,6 +39,7 @@ async def test_files_and_secret_variables_are_withheld_for_anothers_commit_in_he
     assert (given, base.local_files.withheld_names) == (([], (".env", "$A_KEY")) if cause else ([".env"], ()))
     without_files = await supply.withhold_secret_variables(parts, base, "head", siblings)
     assert without_files.local_files == LocalFiles(withheld_variables=("A_KEY",) if cause else ())
+    assert check_clones.await_count == (2 if cause else 0)
 
 
 @pytest.mark.anyio
@@ -77,3 +79,17 @@ async def test_commit_that_github_has_counts_as_anothers_until_it_lists_the_oper
 
     assert await supply._has_commits_of_others(parts, ("acme/api", remote, "head")) is is_withheld
     assert listings_before_wait == ([1] if len(listings) > 1 else []), "it says once that it begins to wait"
+
+
+@pytest.mark.anyio
+@pytest.mark.parametrize("has_push_of_others", [False, True])
+async def test_clones_are_checked_for_anothers_push_also_if_the_profile_has_nothing_to_withhold(
+    monkeypatch, has_push_of_others
+):
+    monkeypatch.setattr(supply, "check_unmerged_pushes", AsyncMock(return_value=has_push_of_others))
+    monkeypatch.setattr(supply, "_check_clones", check_clones := AsyncMock())
+    parts = SimpleNamespace(profile=AgentLaunchProfile("coder"), environment={})
+
+    await supply.supply_local_files(parts, BaseCommit("acme/api", None, "main", "base"), "head")
+
+    assert check_clones.await_count == has_push_of_others

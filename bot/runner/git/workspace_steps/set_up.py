@@ -17,6 +17,7 @@ from bot.runner.git.local_files import (
 from bot.runner.git.program import Git
 from bot.runner.git.served import ServedCopy
 from bot.runner.git.unpublished.unseen import find_unseen_changes
+from bot.runner.git.unpushed_secrets import refuse_unpushed_secrets
 from bot.runner.git.work_folder import SPARE_TREE_NAME, Copy
 from bot.runner.git.workspace_steps.removal import RemovalSteps
 from bot.system.files import remove_tree, replace_file
@@ -67,8 +68,9 @@ class SetUpSteps(RemovalSteps):
             tree = await self._open_tree(git)
             if record.local_files_digest != files.digest:  # A build may have their values, or another person's code.
                 await self._remove_installed_files(git)
-                if files.withheld_names:  # An agent may have left a copy, such as .env.backup.
+                if files.withheld_names:  # An agent may have left a copy, such as .env.backup, or have staged one.
                     await tree.git("clean", "-fdqX")
+                    await refuse_unpushed_secrets(self._clone, tree.git, record.parents, self._rules)
             await remove_local_files(tree, self.path, {*record.local_files, *files.withheld})
             # The paths are recorded first, so that no kill leaves a file of which the record knows nothing.
             record.local_files = dict.fromkeys((file.path for file in files.given), "")
