@@ -184,6 +184,13 @@ class LinkRecord(Record):
         return min(times, default=Instant(0))
 
     @property
+    def makers(self) -> tuple[Provenance, ...]:
+        """Who has confirmed the link: in a text, by a command, or on GitHub."""
+        writers = (proof.provenance for proof in self.active_proofs if proof.has_triage_rights)
+        commands = (command.provenance for command in (self.declaration, self.vouched) if command)
+        return *writers, *commands, *filter(None, [self.native.by])
+
+    @property
     def is_in_effect(self) -> bool:
         """Whether the link is in effect: made by a command or on GitHub, or proved by a text that is not overruled."""
         return self.is_declared_or_native or bool(self.active_proofs)

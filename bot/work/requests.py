@@ -3,7 +3,8 @@
 ``named_people.py`` says which of these requests a runner accepts.
 """
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
+from functools import cache
 
 from bot.basics.record import replace
 from bot.basics.vocabulary import Instant, IssueId
@@ -30,7 +31,7 @@ from bot.state.feature_tables.shared_runs import find_joined_pull, list_pull_mem
 from bot.state.model import State
 from bot.work.graph import find_reachable
 from bot.work.status import WorkModel
-from bot.work.surrounding_plans import list_nearest_plans
+from bot.work.surrounding_plans import list_links_to_plan, list_nearest_plans
 
 _KINDS_OF_CONTENT = (RequestKind.EDIT, RequestKind.PUSH, RequestKind.SOURCE)
 
@@ -195,7 +196,7 @@ def _trace_to_plan(request: WorkRequest, work: WorkModel) -> WorkRequest:
 def _list_words_beside_task(issue: IssueId, work: WorkModel) -> list[WorkRequest]:
     """List the comments, plans and other issues that the agent of ``issue`` reads, and who has resumed it or a plan.
 
-    Whoever has written, approved or allowed the issue since has allowed them for it.
+    Whoever has written, approved or allowed the issue since has allowed them for it, if it led to that plan by then.
     """
     state = work.state
     requests = _list_noted(issue, state, RequestKind.FEEDBACK)
@@ -215,6 +216,7 @@ def _list_words_beside_task(issue: IssueId, work: WorkModel) -> list[WorkRequest
         consents.append(Consent(snapshot.author, snapshot.created_at, snapshot.created_at))
     if approval := find_current_approval(issue, state):
         consents.append(Consent(approval.by, approval.at, approval.at))
+    requests += _repeat_for_later_links(requests, consents, issue, work)
     return [request if request.item == issue else _add_consents(request, consents) for request in requests]
 
 
@@ -225,6 +227,28 @@ def _list_description_requests(item: IssueId, work: WorkModel) -> list[WorkReque
     if item in state.items and not (text := _build_text_request(item, state)).by.bot:
         requests.append(_trace_to_plan(text, work) if state.items[item].author.bot else text)
     return requests
+
+
+def _repeat_for_later_links(
+    requests: Iterable[WorkRequest], consents: Sequence[Consent], issue: IssueId, work: WorkModel
+) -> list[WorkRequest]:
+    """Repeat the words on plans that ``consents`` cover, for each link that has brought them to ``issue`` later.
+
+    Whoever has made the link has allowed them.
+    """
+    state = work.state
+    own_user = state.app and state.app.user
+    list_links = cache(lambda plan: list_links_to_plan(issue, plan, work))
+    repeated = []
+    for request in requests:
+        is_on_plan = request.item != issue and request.kind is not RequestKind.RESUME
+        if not (is_on_plan and any(_covers(consent, request) for consent in consents)):
+            continue
+        for link in list_links(request.item):
+            makers = [Actor(maker.by, maker.login) for maker in link.makers]
+            if link.began_at > request.at and any(maker.id != own_user for maker in makers):
+                repeated.append(replace(request, at=link.began_at, allowed_by=(*request.allowed_by, *makers)))
+    return repeated
 
 
 def _list_plan_feedback(issue: IssueId, state: State) -> Iterator[WorkRequest]:
