@@ -46,7 +46,7 @@ COMMANDS = (
     *("ready", "ready docs#3 --limit 1", "ready --json", "brief", "brief --all"),
     *("why docs#5", "why docs#5 --json", "graph docs#3", "graph", "plan docs#3", "plan docs#3 --all", "plan"),
 )
-_VARYING = re.compile(r"id=[\w-]+|(?m:^  (?:applied|leader|signatures|bus|queues?) .*$)")
+_LINK_ID = re.compile(r"id=[\w-]+")
 
 
 class Screen(io.StringIO):
@@ -73,12 +73,21 @@ async def run(environment, line, *, on_terminal=False, may_forward=True):
     out, err = Screen(on_terminal), Screen(on_terminal)
     with patch("bot.cli.main.forward_command", forward), redirect_stdout(out), redirect_stderr(err):
         code = await asyncio.to_thread(main, line.split(), environment)
-    return Answer(code, _VARYING.sub("", out.getvalue()), err.getvalue(), codes not in ([], [None]))
+    return Answer(code, _LINK_ID.sub("", out.getvalue()), err.getvalue(), codes not in ([], [None]))
+
+
+async def run_both_ways(environment, line, *, on_terminal=False):
+    """Return the answers with and without forwarding, from a moment in which the bot has changed nothing."""
+    while True:
+        own = await run(environment, line, on_terminal=on_terminal, may_forward=False)
+        forwarded = await run(environment, line, on_terminal=on_terminal)
+        if own == await run(environment, line, on_terminal=on_terminal, may_forward=False):
+            return forwarded, own
 
 
 @asynccontextmanager
 async def serve(folder):
-    """Yield the terminal's variables beside a bot in another process, which has read the story and is at rest."""
+    """Yield the terminal's variables beside a bot in another process, which has read the story."""
     policy = folder / "ecosystem.yml"
     policy.write_text('owners: [octo]\nmaster_issues: ["octo/docs#3"]\n')
     async with (
@@ -108,8 +117,7 @@ async def test_bot_prints_what_the_command_prints_by_itself(tmp_path):
     async with serve(tmp_path) as environment:
         for line in COMMANDS:
             for on_terminal in (False, True):
-                forwarded = await run(environment, line, on_terminal=on_terminal)
-                own = await run(environment, line, on_terminal=on_terminal, may_forward=False)
+                forwarded, own = await run_both_ways(environment, line, on_terminal=on_terminal)
 
                 assert forwarded == own._replace(is_from_bot=True), line
                 assert forwarded.out, line
@@ -123,13 +131,15 @@ async def test_command_keeps_its_own_folder_errors_and_help(tmp_path, monkeypatc
     async with serve(tmp_path) as environment:
         monkeypatch.chdir(checkout)
 
-        for short, whole in (("why 5", "why docs#5"), ("plan 3", "plan docs#3")):
-            assert await run(environment, short) == (await run(environment, whole))._replace(is_from_bot=True)
+        for short, whole in (("why 5", "docs#5"), ("plan 3", "docs#3")):
+            forwarded, own = await run_both_ways(environment, short)
+            assert forwarded == own._replace(is_from_bot=True)
+            assert whole in forwarded.out
         assert (await run(environment, "graph docs#3 --out plan.svg")).code == 0
         assert (checkout / "plan.svg").exists()
         for line in ("status nowhere#1", "status --no-such-option", "status --help", "status --at 2999-01-01"):
-            answer = await run(environment, line)
-            assert answer == await run(environment, line, may_forward=False), line
+            answer, own = await run_both_ways(environment, line)
+            assert answer == own, line
             assert answer.out or answer.err, line
 
 
