@@ -100,12 +100,14 @@ async def test_library_with_another_persons_commits_moves_its_pins_without_secre
     library = replace(repository.siblings[0], is_unmerged=True, unmerged_libraries=(REMOTE.id,))
     move_pins = AsyncMock()
     monkeypatch.setattr(supply, "_has_commits_of_others", returning(is_anothers))
+    monkeypatch.setattr(supply, "refuse_unpushed_secrets", search_secrets := AsyncMock())
     monkeypatch.setattr(combination, "_add_commit", returning(library))
     monkeypatch.setattr(CombinationBuilder, "_move_pins", move_pins)
 
     await CombinationBuilder(tester, HEAD, NO_SIBLINGS, keeps_unreleased=False)._prepare_library(library)
 
     assert move_pins.call_args.args[0].base.local_files.withheld_variables == withheld
+    assert search_secrets.called == is_anothers
 
 
 @pytest.mark.parametrize(
