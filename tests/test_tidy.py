@@ -393,11 +393,15 @@ def test_suggested_commands_put_an_item_between_single_quotes() -> None:
 
 
 def test_suggested_commands_put_nothing_but_an_item_between_single_quotes() -> None:
-    """cmd passes single quotes on, and splits the words between them."""
+    """cmd passes single quotes on, and splits the words between them.
+
+    An agent's prompt keeps them, since its shell would run the backticks of a text between double ones.
+    """
+    prompt = ROOT / "bot/runner/prompts/task.py"
     commands = "|".join(COMMANDS_BY_NAME)
     single_quoted = re.compile(rf"`ecos (?:{commands}) (?:[^`\n]* )?'[\w :?./-]+'")
     files = (file for file in (ROOT / "bot").rglob("*") if file.suffix in (".py", ".md", ".html", ".toml"))
     examples = (f"`{line}`" for entry in COMMANDS_BY_NAME.values() for line in entry.list_example_lines())
-    texts = (*examples, *(file.read_text("utf-8") for file in files))
+    texts = (*examples, *(file.read_text("utf-8") for file in files if file != prompt))
 
     assert [command for text in texts for command in single_quoted.findall(text)] == []
