@@ -2,7 +2,7 @@
 
 import asyncio
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from copy import replace
 from dataclasses import dataclass, field
 from enum import Enum
@@ -139,7 +139,11 @@ async def check_changes(
             problems[versions[0].path] = problem
         elif versions[0].new_id not in ids_on_github:  # A file that was only moved shows nothing new.
             files_to_read.append(versions)
-    for batch in _split_into_batches(files_to_read, sizes):
+
+    def count_bytes(versions: ChangesFromParents) -> int:
+        return sum(sizes.get(object_id, 0) for object_id in _collect_object_ids([versions]))
+
+    for batch in split_into_batches(files_to_read, count_bytes):
         contents = await read_blob_contents(git, _collect_object_ids(batch) & sizes.keys())
         problems |= await asyncio.to_thread(_check_contents, batch, contents, rules)
     # A local file often begins as a copy of the repository's example, which a revert may bring back.
@@ -198,15 +202,13 @@ def _collect_object_ids(changed_files: Sequence[ChangesFromParents]) -> set[str]
     return {change.new_id for change in changes} | {change.old_id for change in changes}
 
 
-def _split_into_batches(
-    changed_files: Sequence[ChangesFromParents], sizes: Mapping[str, int]
-) -> Iterator[list[ChangesFromParents]]:
+def split_into_batches[T](files: Iterable[T], count_bytes: Callable[[T], int]) -> Iterator[list[T]]:
     """Divide the files into batches that fit into memory."""
-    batch: list[ChangesFromParents] = []
+    batch: list[T] = []
     batch_bytes = 0
-    for versions in changed_files:
-        batch.append(versions)
-        batch_bytes += sum(sizes.get(object_id, 0) for object_id in _collect_object_ids([versions]))
+    for file in files:
+        batch.append(file)
+        batch_bytes += count_bytes(file)
         if batch_bytes > BATCH_BYTES:
             yield batch
             batch = []

@@ -5,10 +5,10 @@ can read it. Nothing is pruned, since that could lose work.
 """
 
 import asyncio
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable
 
 from bot.basics.errors import Outage
-from bot.runner.git.check import BATCH_BYTES, MAX_FILE_BYTES, PublishRules, decode_content
+from bot.runner.git.check import MAX_FILE_BYTES, PublishRules, decode_content, split_into_batches
 from bot.runner.git.clone import BareClone
 from bot.runner.git.diff import read_blob_contents
 from bot.runner.git.program import Git
@@ -22,7 +22,10 @@ async def refuse_unpushed_secrets(clone: BareClone, git: Git, commits: Iterable[
     """
     secrets = set[str]()
     has_local_file = False
-    for batch in _split_into_batches(await _read_unpushed_sizes(clone, git)):
+    sizes = await _read_unpushed_sizes(clone, git)
+    # As before a push, an object that GitHub refuses is not read.
+    readable = (object_id for object_id, size in sizes.items() if size <= 2 * MAX_FILE_BYTES)
+    for batch in split_into_batches(readable, sizes.__getitem__):
         contents = (await read_blob_contents(git, batch)).values()
         has_local_file |= any(map(rules.is_copy_of_local_file, contents))
         text = decode_content(b"\n".join(contents))
@@ -44,19 +47,3 @@ async def _read_unpushed_sizes(clone: BareClone, git: Git) -> dict[str, int]:
     on_github = {*(await clone.git("rev-list", "--objects", "--no-object-names", "--remotes", "--tags")).split()}
     rows = map(str.split, listing.splitlines())
     return {object_id: int(size) for object_id, size in rows if object_id not in on_github}
-
-
-def _split_into_batches(sizes: Mapping[str, int]) -> Iterator[list[str]]:
-    """Divide the objects into batches that fit into memory. As before a push, one that GitHub refuses is not read."""
-    batch: list[str] = []
-    batch_bytes = 0
-    for object_id, size in sizes.items():
-        if size <= 2 * MAX_FILE_BYTES:
-            batch.append(object_id)
-            batch_bytes += size
-        if batch_bytes > BATCH_BYTES:
-            yield batch
-            batch = []
-            batch_bytes = 0
-    if batch:
-        yield batch
