@@ -26,6 +26,7 @@ from bot.record.message import Message
 from bot.state.feature_tables.attempts import AGENT_RUNS, BUDGET_EXHAUSTED_NEEDS, find_intervention_reason
 from bot.state.feature_tables.holds import QuestionAnswer
 from bot.state.feature_tables.merges import is_awaiting_merge
+from bot.state.feature_tables.pin_test_installs import has_failed_with_pins
 from bot.state.feature_tables.repair_causes import find_issue_for_repair, list_postponed_requests
 from bot.state.feature_tables.repairs import RepairReason, RepairState
 from bot.state.keys import make_item_key
@@ -44,8 +45,10 @@ def build_feedback_reply(issue: IssueId, state: State) -> FeedbackNoted:
     """Return the reply that says when an agent gets the feedback on ``issue``."""
     if not is_agent_at_work(issue, state):
         return FeedbackNoted(issue, is_at_work=False)
-    is_being_tested = AGENT_RUNS.of(state)[issue].attempts[-1].repairs == (RepairReason.DEPENDENCY_CHANGED,)
-    return FeedbackNoted(issue, is_at_work=True, is_being_tested=is_being_tested)
+    run = AGENT_RUNS.of(state)[issue]
+    has_only_dependency_changed = run.attempts[-1].repairs == (RepairReason.DEPENDENCY_CHANGED,)
+    tries_pins = run.pull is not None and has_failed_with_pins(run.pull, state)
+    return FeedbackNoted(issue, is_at_work=True, is_being_tested=has_only_dependency_changed and not tries_pins)
 
 
 def admit_request(

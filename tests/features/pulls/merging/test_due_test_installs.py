@@ -6,11 +6,13 @@ import pytest
 
 from bot.basics.record import replace
 from bot.basics.vocabulary import ItemState, PinKind, RepoName
+from bot.features.agents.repairs.admission import build_feedback_reply
 from bot.features.pulls.merging.guards.stored_facts import collect_stored_facts
 from bot.features.pulls.merging.testing.tested import judge_merge_test
 from bot.record.pins import PinTestInstall
 from bot.record.policy import BaseBranch, Policy
 from bot.record.snapshots import Branches
+from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt, Run
 from bot.state.feature_tables.branches import BRANCHES
 from bot.state.feature_tables.merge_tests import MERGE_TESTS, MergedFiles, MergeTest, MergeTestOutcome
 from bot.state.feature_tables.merges import AnnouncedMergeTest, LibraryPin
@@ -96,3 +98,12 @@ def test_pins_are_tried_again_once_the_library_goes_into_another_branch_with_the
 def test_failed_rehearsal_holds_the_merge_until_its_repair_or_a_new_commit(test, awaits_repair, holds):
     desk = make_desk([test], requested=APP, awaits_repair=awaits_repair)
     assert collect_stored_facts(desk.request, desk.audience, NOW).pulls[APP].awaits_pin_repair is holds
+
+
+@pytest.mark.parametrize(("test", "is_only_tested"), [(FAILED, False), (make_rehearsal(), True)])
+def test_reply_to_feedback_promises_no_mere_tests_while_an_agent_repairs_a_failed_test_install(test, is_only_tested):
+    desk = make_desk([test], awaits_repair=True)
+    attempt = AgentAttempt(2, "kilo", "laptop-1", 1, 7, NOW, repairs=("dependency-changed",))
+    desk.put(AGENT_RUNS, APP, Run(NOW, (attempt,), pull=APP))
+
+    assert build_feedback_reply(APP, desk.state).is_being_tested is is_only_tested
