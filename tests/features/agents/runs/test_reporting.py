@@ -176,7 +176,7 @@ def test_transferred_issue_keeps_exactly_one_run_comment() -> None:
         (AgentAttemptEnding.SIGN_IN, f"`{PROFILE}` is paused: it was not signed in"),
         (AgentAttemptEnding.SIGNING, "could not be signed. Unlock your signing key"),
         (AgentAttemptEnding.PUSH_FAILED, "the push or the pull request failed"),
-        (AgentAttemptEnding.CLONE_FAILED, "it could not be cloned"),
+        (AgentAttemptEnding.CLONE_FAILED, "its checkout could not be prepared"),
         (AgentAttemptEnding.BUG, "ecos met a bug. Any work is kept"),
         (AgentAttemptEnding.BUG_AFTER_WORK, "ecos met a bug. The finished work is kept"),
     ],
