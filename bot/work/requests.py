@@ -201,13 +201,13 @@ def _list_words_beside_task(issue: IssueId, work: WorkModel) -> list[WorkRequest
     state = work.state
     requests = _list_noted(issue, state, RequestKind.FEEDBACK)
     for plan in () if find_script(issue, state) else list_nearest_plans(issue, work):
-        requests += (*_list_description_requests(plan, work), *_list_noted(plan, state, RequestKind.FEEDBACK))
+        requests += (*list_description_requests(plan, work), *_list_noted(plan, state, RequestKind.FEEDBACK))
     if joined_pull := find_joined_pull(issue, state):
         others = (other for other in list_pull_members(joined_pull, state) if other != issue)
         requests += (edit for other in others for edit in _list_noted(other, state, RequestKind.EDIT))
     elif is_persons_pull(issue, state):
         for closed in work.get_neighbours(issue).closes:
-            requests += _list_description_requests(closed, work)
+            requests += list_description_requests(closed, work)
     for item in sorted({issue, *find_reachable(issue, work.find_containing_items)}):
         requests += _list_noted(item, state, RequestKind.RESUME)
     snapshot = state.items[issue]
@@ -220,7 +220,7 @@ def _list_words_beside_task(issue: IssueId, work: WorkModel) -> list[WorkRequest
     return [request if request.item == issue else _add_consents(request, consents) for request in requests]
 
 
-def _list_description_requests(item: IssueId, work: WorkModel) -> list[WorkRequest]:
+def list_description_requests(item: IssueId, work: WorkModel) -> list[WorkRequest]:
     """List who has written and edited ``item``, whose description an agent reads beside its task."""
     state = work.state
     requests = _list_noted(item, state, RequestKind.EDIT)

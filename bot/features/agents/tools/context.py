@@ -2,6 +2,7 @@
 
 import asyncio
 from collections.abc import Awaitable, Callable, Iterable, Sequence
+from copy import replace
 from typing import cast
 
 from msgspec import Struct, field
@@ -209,14 +210,18 @@ def _build_text_entry(row: AttributedTextRow, at: Instant) -> tools.ContextEntry
 
 
 async def build_context_report(
-    read_sessions: SessionContextReader, calls: Calls, caller: Caller, params: tools.Context
+    read_sessions: SessionContextReader, calls: Calls, caller: Caller, params: tools.Context, reader_of_linked: Caller
 ) -> tools.ContextReport:
-    """Return the issue with its plans, blockers, comments, notes and pull requests, shortened to the requested size."""
+    """Return the issue with its plans, blockers, comments, notes and pull requests, shortened to the requested size.
+
+    ``reader_of_linked`` is the caller as it reads the titles and notes of blockers, and the titles of pull requests.
+    """
     item = caller.resolve_item(params.item)
     state = caller.state
     with_untrusted = params.untrusted and caller.grant.only is None  # no person watches a runner's agent
     handover = CommentHandover(caller, item)
     collector = _ContextCollector(caller, with_untrusted, handover)
+    linked_collector = replace(collector, caller=reader_of_linked)  # The two share what is untrusted or left out.
     confirmed_links = (
         (link, get_other_end(link, item)) for link in state.list_links_in_effect(item) if state.links[link].is_confirmed
     )
@@ -243,13 +248,13 @@ async def build_context_report(
     result["plan_comments"] = [feedback for feedback in plan_feedback if feedback not in own_feedback]
     result["plan_comments"] += await collector.list_plan_comments(nearest_plans)
     blockers = list_blockers(item, other_issues, work)
-    result["blockers"] = await collector.describe_blockers(blockers, work)
+    result["blockers"] = await linked_collector.describe_blockers(blockers, work)
     result["earlier_work"], collector.left_out["earlier_work"] = await list_earlier_work(
-        caller, blockers[:MAX_ITEMS_PER_LIST], item.repo, max_chars=params.size // 3
+        reader_of_linked, blockers[:MAX_ITEMS_PER_LIST], item.repo, max_chars=params.size // 3
     )
     own_work = list_own_work(caller, [item, *other_issues], max_chars=params.size // 5)
     result["own_work"] = [entry for entry in own_work if entry not in result["earlier_work"]]
-    pull_entries = await collector.describe_items("pull_requests", pulls)
+    pull_entries = await linked_collector.describe_items("pull_requests", pulls)
     result["pull_requests"] = cast("list[tools.PullEntry]", pull_entries)  # details follow below
     comments = (*own_feedback, *await collector.list_comments(item))
     result["decisions"] = sorted(comments, key=lambda entry: entry.get("at") or "", reverse=True)

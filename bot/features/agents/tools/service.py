@@ -117,13 +117,15 @@ class ClaimTools:
             if needs_renewal and now - claim.seen >= min(MINUTE, claim.lasting // 10):
                 await self._calls.submit(WorkCalled(item, WorkCallVerb.RENEW, claim.holder))
 
-    async def get_issue_context(self, caller: Caller, params: tools.Context) -> tools.ContextReport:
-        """Handle the tool ``context``, and add a warning if ecos has not caught up with the issue."""
+    async def get_issue_context(
+        self, caller: Caller, params: tools.Context, reader_of_linked: Caller
+    ) -> tools.ContextReport:
+        """Build the result of the tool ``context``, and add a warning if ecos has not caught up with the issue."""
         staleness = self.backlog.stale_work.check_item(caller, caller.resolve_item(params.item))
         if staleness is None:
-            return await self._build_context(caller, params)
+            return await self._build_context(caller, params, reader_of_linked)
         size = params.size - len(json.dumps({"stale": staleness.message}))
-        report = await self._build_context(caller, tools.Context(params.item, size, params.untrusted))
+        report = await self._build_context(caller, tools.Context(params.item, size, params.untrusted), reader_of_linked)
         report["stale"] = staleness.message
         return report
 

@@ -211,20 +211,24 @@ class RunService:
             raise UserMistake("this attempt has ended")
         grant = ApiTokenGrant(profile, agent=True, instance=booking.slot, only=booking.item)
         agent = await build_caller(grant, caller.access, caller.ports)
-        return await self._build_issue_context(agent, Context(params.item, types.MAX_CONTEXT_CHARS))
+        restricted = RestrictedCaller.restrict(agent, self._find_named_people(agent, booking.item))
+        return await self._build_issue_context(agent, Context(params.item, types.MAX_CONTEXT_CHARS), restricted)
 
     async def read_context_for_agent(self, caller: Caller, params: Context) -> ContextReport:
         """Handle the tool ``context``. A runner's agent gets no words that would have kept it from starting."""
         if (issue := caller.grant.only) is None:
-            return await self._build_issue_context(caller, params)
-        runners = self.known_runners.list_connected(caller.state, caller.ports.now())
-        people = consent.find_named_people(issue, caller.state, runners)
-        if caller.resolve_item(params.item) != issue:
-            caller = RestrictedCaller.restrict(caller, people or NamedPeople())
+            return await self._build_issue_context(caller, params, caller)
+        people = self._find_named_people(caller, issue)
+        restricted = RestrictedCaller.restrict(caller, people)
+        reader = caller if caller.resolve_item(params.item) == issue else restricted
         # Reading the comments records who has written them.
-        report = await self._build_issue_context(caller, params)
+        report = await self._build_issue_context(reader, params, restricted)
         await consent.refuse_unallowed_words(caller, issue, people)
         return report
+
+    def _find_named_people(self, caller: Caller, issue: IssueId) -> NamedPeople | None:
+        runners = self.known_runners.list_connected(caller.state, caller.ports.now())
+        return consent.find_named_people(issue, caller.state, runners)
 
     async def check_words(self, caller: Caller, params: CheckWords) -> str:
         return await consent.check_words(self._calls, await build_agent_caller(caller, params.profile), params)
@@ -252,14 +256,12 @@ class RunService:
         caller = await build_agent_caller_for_dry_run(caller, params.profile)
         await self._stale_work.wait_until_fresh(partial(self._dispatcher.find_staleness, caller, params))
         preview = await self._dispatcher.preview_attempts(caller, params)
-        contexts = [
-            {
-                **await self._build_issue_context(
-                    _build_issue_scoped_caller(caller, spec), Context(spec.item, types.MAX_CONTEXT_CHARS)
-                )
-            }
-            for spec in preview.jobs
-        ]
+        contexts = []
+        for spec in preview.jobs:
+            agent = _build_issue_scoped_caller(caller, spec)
+            restricted = RestrictedCaller.restrict(agent, consent.read_named_people(params.works_for))
+            request = Context(spec.item, types.MAX_CONTEXT_CHARS)
+            contexts.append({**await self._build_issue_context(agent, request, restricted)})
         return types.DryRunResult(preview.jobs, preview.message, tuple(contexts))
 
     async def list_runs(self, caller: Caller, params: run_listing.List) -> run_listing.RunListing:

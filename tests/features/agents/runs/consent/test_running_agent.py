@@ -190,3 +190,21 @@ def test_colleagues_older_plan_needs_no_consent_if_the_user_links_their_own_issu
     harness.act_and_settle(acts.Comment, "anna", issue, f"/ecos link {plan} as part-of")
 
     assert WORDS in read_as_agent(harness, issue)
+
+
+def test_agent_gets_the_titles_of_a_colleagues_blocker_and_pull_request_only_once_they_are_allowed():
+    harness = LaptopHarness()
+    issue, job = start_agent(harness)
+    blocker = harness.create_issue("sam", "WAZAA", f"Blocker: {WORDS}", "")
+    own_blocker = harness.create_issue("anna", "WAZAA", "Dig the beds", "")
+    pull = harness.open_pull("sam")
+    harness.act_and_settle(acts.EditIssue, "sam", pull, f"Pull request: {WORDS}", f"Part of {issue}")
+    for other in (blocker, own_blocker):
+        harness.act_and_settle(acts.Comment, "anna", issue, f"/ecos link {other} as depends-on")
+
+    for context in (read_as_agent(harness, issue), str(harness.ask(ReadContext(PROFILE, job.item, job.token)))):
+        assert [name for name in (blocker, pull, "Dig the beds") if name not in context] == []
+        assert WORDS not in context
+    harness.ask(Allow(blocker))
+    harness.ask(Allow(pull))
+    assert all(f"{kind}: {WORDS}" in read_as_agent(harness, issue) for kind in ("Blocker", "Pull request"))
