@@ -6,6 +6,7 @@ of other owners, and none once ecos is uninstalled from its repository. The modu
 """
 
 from collections.abc import Iterable, Iterator
+from operator import is_
 
 from bot.basics.record import Record
 from bot.basics.vocabulary import CheckLevel, IssueId, Language, RepoId, RepoName
@@ -116,8 +117,24 @@ def get_hold_labels(state: State, repository: RepositorySnapshot) -> tuple[str, 
 
 
 def find_master_issues(state: State) -> frozenset[IssueId]:
-    """Return the master issues whose repositories are known."""
-    return frozenset(list_sorted_masters(state))
+    """Return the master issues whose repositories are known.
+
+    The last result is cached, since many callers ask once for each master issue.
+    """
+    inputs = (
+        *(state.policy, state.config_files, state.first_owner, TRACKED_MASTERS.of(state)),
+        *(state.repos_by_name, state.repos_by_former_name, state.repositories),
+    )
+    for cached_inputs, masters in _LAST_MASTERS:
+        if all(map(is_, cached_inputs, inputs, strict=True)):
+            return masters
+    masters = frozenset(list_sorted_masters(state))
+    _LAST_MASTERS[:] = [(inputs, masters)]
+    return masters
+
+
+_LAST_MASTERS: list[tuple[tuple[object, ...], frozenset[IssueId]]] = []
+"""The last master issues that were found, with the objects that they were found in."""
 
 
 def list_sorted_masters(state: State) -> Iterator[IssueId]:

@@ -98,6 +98,17 @@ def test_master_issues_from_all_settings_files_are_combined(log: LogBuilder) -> 
     assert find_master_issues(log.state) == {IssueId(WAZAA.id, 29), IssueId(FLUENCE.id, 20), IssueId(FLUENCE.id, 7)}
 
 
+def test_master_issues_are_found_again_only_after_a_change_that_concerns_them(log: LogBuilder) -> None:
+    masters = find_master_issues(log.state)
+    log.record_decision(InstallationObserved(InstallationId(6), UserId(8), "partner"))
+    assert find_master_issues(log.state) is masters
+
+    keep(log, HOME, FileKind.OWNER, OWNER)
+    assert find_master_issues(log.state) == {*masters, IssueId(FLUENCE.id, 20)}
+    log.record_decision(RepositoryObserved(HOME, None))
+    assert find_master_issues(log.state) == masters
+
+
 def test_repository_alias_resolves_by_server_then_owner_then_repository_settings(log: LogBuilder) -> None:
     keep(log, HOME, FileKind.OWNER, OWNER)
     keep(log, FLUENCE, FileKind.REPOSITORY, "repositories: {FLUENCE: [wz, f]}")
