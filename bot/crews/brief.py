@@ -102,6 +102,8 @@ class WorkFact:
     is_unlinked: bool = False
     """Whether nobody has stated a relation to the master issue: the item is only mentioned, or a search found it."""
     is_reverted: bool = False
+    solves: tuple[FactId, ...] = ()
+    """The issues of the plan that the work, a pull request, closes or implements."""
 
 
 @dataclass(frozen=True, slots=True)

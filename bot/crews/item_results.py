@@ -92,6 +92,7 @@ def compute_item_results(
     matched_ids = {pair.work for pair in all_pairs}
     matched_ids.update(work_id for item in brief.theory for work_id in item.cites)
     matched_ids.update([work.part_of for work in brief.work if work.part_of and work.id in matched_ids])
+    matched_ids.update([work.id for work in brief.work if not matched_ids.isdisjoint(work.solves)])
     unplanned_work = (
         work for work in brief.work if work.id not in matched_ids and _is_linked_as_work(work) and counts_as_work(work)
     )

@@ -39,12 +39,13 @@ def match_by_similar_words(brief: Brief) -> tuple[PlanWorkPair, ...]:
 
     Each piece of work gets its best line, and among equal ones the first task. It also gets each task whose
     best work it is, if its title has several of that line's words. Only tasks and headings are compared,
-    and only with linked work that none of them names. A line that names its own work gets no other.
+    and only with linked work that none of them names. A line that names its own work gets no other, and neither
+    does one for which a person has linked work. A pull request for an issue of the plan is that issue's work.
     """
     candidates = [*_find_candidate_pairs(brief)]
     task_ids = {line.id for line in brief.theory if line.kind is PlanLineKind.TASK}
     # These lines still take part, so that work which resembles one does not go to its second best line.
-    settled_ids = {line.id for line in brief.theory if line.names_its_work}
+    settled_ids = {line.id for line in brief.theory if line.names_its_work or line.confirmed}
     best_score_by_line = defaultdict[FactId, float](float)
     for pair, score, _ in candidates:
         best_score_by_line[pair.theory] = max(best_score_by_line[pair.theory], score)
@@ -71,7 +72,7 @@ def _find_candidate_pairs(brief: Brief) -> Iterator[tuple[PlanWorkPair, float, i
     terms_by_fact |= {work: count_terms(work.title, work.body[:MAX_FACT_TEXT_LENGTH]) for work in linked_work}
     index = TfidfIndex(terms_by_fact.items())
     for work in linked_work:
-        if work.id in named_work_ids:
+        if work.id in named_work_ids or work.solves:
             continue
         for line, score in index.search(terms_by_fact[work]):
             if score < MIN_PAIR_SCORE:

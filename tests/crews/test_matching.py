@@ -135,3 +135,12 @@ def test_heading_is_not_matched_by_a_stray_word_or_if_its_entries_name_their_wor
     works = [make_work_fact(1, "a/b#1", title, ItemState.OPEN), make_work_fact(2, "a/b#2", "Paint", ItemState.OPEN)]
 
     assert (("T1", "W1") in pairs(lines, works)) is is_matched
+
+
+def test_task_with_confirmed_work_gets_no_further_work_by_words() -> None:
+    task = replace(make_task_fact(1, "Workflow flag of the installer", False, under=0), confirmed=("W1",))
+    titles = ("Gate the creation of dev", "Guard the workflow flag", "Colours of buttons")
+    works = [make_work_fact(nth, f"a/b#{nth}", title, ItemState.OPEN) for nth, title in enumerate(titles, start=1)]
+
+    assert pairs([replace(task, confirmed=())], works) == [("T1", "W2")]
+    assert pairs([task], works) == []

@@ -381,3 +381,12 @@ def test_ticked_item_is_the_work_of_its_task_also_if_the_text_was_edited():
 
     assert "1 of 3 done" in "".join(harness.wait(HOUR).run_until_idle().list_roll_up_texts(PLAN))
     assert harness.list_links() == {(PULL, "implements", PLAN)}
+
+
+def test_without_a_model_a_pull_request_for_an_issue_of_the_plan_is_the_work_of_no_other_task():
+    harness = start_with_unlinked_work(has_model=False)
+    pull = open_pull(harness, "anna", "WAZAA", "Print a logo on vouchers")
+    say(harness, f"/ecos part of {PLAN}", ISSUE)
+    say(harness, f"/ecos implements {PLAN}\n/ecos implements {ISSUE}", pull)
+
+    assert pull not in strip_markup(ask_for_draft(harness))

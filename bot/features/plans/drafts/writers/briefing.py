@@ -37,6 +37,7 @@ from bot.text.plain import to_plain_line
 from bot.text.section import strip_sections
 from bot.work.endings import get_end_reason, is_open_by_revert
 from bot.work.reasons import ReasonKind
+from bot.work.suggestions import is_work_of
 
 MAX_PLAN_FACTS = 120
 """The most entries of the plan in a brief that has only the outline."""
@@ -132,6 +133,7 @@ def build_brief(
             part_of=fact_ids[compared.parents[work]] if work in compared.parents else None,
             is_unlinked=fact_id in unlinked_ids,
             status=_describe_opening_day(work, item, audience) if work in candidates else "",
+            solves=tuple(fact_ids[issue] for issue in _list_solved_issues(work, item, audience) if issue in fact_ids),
         )
         for work, fact_id in fact_ids.items()
     )
@@ -186,6 +188,16 @@ def _describe_opening_day(work: IssueId, plan: IssueId, audience: Audience) -> s
     """Tell a model on which day ``work`` was opened, counted from the opening of ``plan``."""
     items = audience.state.items
     return f"opened on day {(items[work].created_at - items[plan].created_at) // DAY}"
+
+
+def _list_solved_issues(pull: IssueId, plan: IssueId, audience: Audience) -> list[IssueId]:
+    """List the issues of ``plan`` that ``pull`` closes or implements."""
+    snapshot = audience.state.items.get(pull)
+    if snapshot is None or snapshot.kind is not ItemKind.PULL_REQUEST:
+        return []
+    neighbours = audience.work.get_neighbours(pull)
+    issues = sorted({*neighbours.closes, *neighbours.implements})
+    return [issue for issue in issues if issue != plan and is_work_of(issue, plan, audience.work)]
 
 
 def _find_unlinked_ids(
