@@ -123,7 +123,7 @@ class WorkSearch:
     suggested: tuple[FactId, ...] = ()
     """Those ``candidates`` that match the plan by the ranking of suggestions."""
     mentioned: tuple[FactId, ...] = ()
-    """Those ``candidates`` that the plan or its work mentions, or that mention them, as far as that hints at work."""
+    """Those ``candidates`` that the plan or its work mentions, or that mention the plan, if that hints at work."""
     other_work: tuple[FactId, ...] = ()
     """Those ``candidates`` that the plan lists under a heading such as "Related"."""
     outsiders: tuple[IssueId, ...] = ()

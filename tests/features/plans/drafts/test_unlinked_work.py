@@ -390,3 +390,19 @@ def test_without_a_model_a_pull_request_for_an_issue_of_the_plan_is_the_work_of_
     say(harness, f"/ecos implements {PLAN}\n/ecos implements {ISSUE}", pull)
 
     assert pull not in strip_markup(ask_for_draft(harness))
+
+
+def test_without_a_model_an_item_that_only_cites_the_plans_work_is_not_offered():
+    harness = start_with_unlinked_work(has_model=False)
+    part = harness.create_issue("anna", "WAZAA", "Choose the paper", "Part of #29")
+    harness.wait(30 * DAY)
+    title = "Crash in the nightly {} job when old gift cards expire at midnight"
+    citing = harness.create_issue("tom", "WAZAA", title.format("backup"), f"Compare {part}.")
+    named = harness.create_issue("tom", "WAZAA", title.format("export"))
+    say(harness, f"Compare {named}.", part)
+
+    offered = list_offered_items(ask_for_draft(harness))
+
+    assert named in offered
+    assert citing not in offered
+    assert citing in list_candidates(harness)

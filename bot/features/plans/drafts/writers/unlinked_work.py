@@ -38,7 +38,7 @@ class UnlinkedWork:
     suggested: frozenset[IssueId] = frozenset()
     """The items that match the plan by the ranking of suggestions."""
     mentioned: frozenset[IssueId] = frozenset()
-    """The items that the plan or its work mentions, or that mention them, as far as that hints at work."""
+    """The items that the plan or its work mentions, or that mention the plan, as far as that hints at work."""
     other_work: frozenset[IssueId] = frozenset()
     """The items that the plan lists under a heading such as "Related"."""
     outsiders: tuple[IssueId, ...] = ()
@@ -64,8 +64,9 @@ def search_unlinked_work(plan: IssueId, passages: Iterable[str], audience: Audie
     ]
     allowed = [item for item in untied if not refused_pairs.has_pair(item, plan)]
     mentioned_by_plan = set(_list_neighbours((plan,), audience))
-    mentioned_by_work = set(_list_neighbours(_find_own_work(plan, audience), audience)) - mentioned_by_plan
-    mentioned = (mentioned_by_plan | mentioned_by_work).intersection(allowed)
+    own_work = _find_own_work(plan, audience)
+    mentioned_by_work = set(_list_neighbours(own_work, audience)) - mentioned_by_plan
+    mentioned = mentioned_by_plan.union(_list_items_named_by(own_work, audience)).intersection(allowed)
     ranked = (
         *(item for item in matches if is_open_master and item in allowed),
         *(item for item in allowed if item in mentioned_by_plan),
@@ -128,3 +129,12 @@ def _list_neighbours(items: Iterable[IssueId], audience: Audience) -> Iterator[I
     """Yield the items that have a confirmed link of any kind with one of ``items``."""
     for item in items:
         yield from (get_other_end(link, item) for link in audience.list_visible_links(item))
+
+
+def _list_items_named_by(work: Iterable[IssueId], audience: Audience) -> Iterator[IssueId]:
+    """Yield the items that a piece of ``work`` mentions, or that have a stated relation with one."""
+    for piece in work:
+        for link in audience.list_visible_links(piece):
+            # Later bugs and features cite a plan's work as their background, as in "broken since #12".
+            if link.source == piece or link.relation is not Relation.RELATES:
+                yield get_other_end(link, piece)
