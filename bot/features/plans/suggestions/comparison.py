@@ -7,10 +7,11 @@ from collections.abc import Collection, Iterable, Iterator
 from itertools import batched
 
 from bot.basics.record import Record, replace
-from bot.basics.vocabulary import Instant, IssueId
+from bot.basics.vocabulary import Instant, IssueId, ItemKind
 from bot.features.plans.suggestions.facts import WorkCompared
 from bot.features.plans.suggestions.ranking import PlanMatch, PlanRanking, TermCache
 from bot.orchestrator.say.audience import Audience
+from bot.record.link import Link
 from bot.record.snapshots import ItemSnapshot
 from bot.state.feature_tables.approvals import APPROVALS
 from bot.state.feature_tables.suggestions import PLAN_SUGGESTIONS, ModelVerdict, Suggestion
@@ -33,9 +34,11 @@ class Changes(Record):
     """The items that are new, edited, merged, closed, reopened or approved."""
     new_plans: frozenset[IssueId] = frozenset()
     """The issues that have become plans. They are compared with all items."""
+    waiting_pulls: frozenset[IssueId] = frozenset()
+    """The pull requests that are suggested for a plan with new links. One may be for an issue that has just joined."""
 
     def __bool__(self) -> bool:
-        return bool(self.items or self.new_plans)
+        return bool(self.items or self.new_plans or self.waiting_pulls)
 
 
 def find_watched_plans(state: State) -> frozenset[IssueId]:
@@ -51,7 +54,23 @@ def find_changes(before: State, after: State) -> Changes:
     earlier_approvals = APPROVALS.of(before)
     items.update(item for item, approval in APPROVALS.of(after).items() if earlier_approvals.get(item) != approval)
     known_plans = {plan for plan in find_master_issues(before) if plan in earlier_items}
-    return Changes(frozenset(items), find_watched_plans(after) - known_plans)
+    waiting_pulls = frozenset(_list_pulls_of_plans_with_new_links(before, after))
+    return Changes(frozenset(items), find_watched_plans(after) - known_plans, waiting_pulls)
+
+
+def _list_pulls_of_plans_with_new_links(before: State, after: State) -> Iterator[IssueId]:
+    """Yield the pull requests that wait for a plan itself, if that has a link which it lacked ``before``."""
+    if after.links is before.links:
+        return
+    for plan, rows in PLAN_SUGGESTIONS.of(after).items():
+        if _find_confirmed_links(plan, after) - _find_confirmed_links(plan, before):
+            waiting = (row for row in rows if not row.implements_part and row.verdict is not ModelVerdict.CONFIRMED)
+            snapshots = filter(None, (after.items.get(row.item) for row in waiting))
+            yield from (item.id for item in snapshots if item.kind is ItemKind.PULL_REQUEST)
+
+
+def _find_confirmed_links(plan: IssueId, state: State) -> set[Link]:
+    return {link for link in state.list_links_in_effect(plan) if state.links[link].is_confirmed}
 
 
 def _differs_for_ranking(old: ItemSnapshot | None, new: ItemSnapshot) -> bool:

@@ -39,7 +39,7 @@ RECHECKED_PERIOD = Duration(HOUR)
 SUGGESTIONS_RULES_VERSION = 14
 """The first version of the rules that suggests work. What an earlier one has seen is not compared again."""
 _INPUTS: tuple[Callable[[State], object], ...] = (
-    *map(attrgetter, ("items", "policy", "config_files")),
+    *map(attrgetter, ("items", "links", "policy", "config_files")),
     TRACKED_MASTERS.of,
     APPROVALS.of,
 )
@@ -93,7 +93,7 @@ class WorkWatcher(FeatureWorker):
         # This goes through all items.
         changes = await self._context.run_in_thread(partial(find_changes, self._compared_state, state))
         recent = self._recent_changes
-        to_rank = Changes(changes.items | recent.items, changes.new_plans | recent.new_plans)
+        to_rank = Changes(changes.items | changes.waiting_pulls | recent.items, changes.new_plans | recent.new_plans)
         matches: list[PlanMatch] = []
         # Replies are rendered in the same thread, and an import may bring thousands of items.
         for portion in split_changes(to_rank):

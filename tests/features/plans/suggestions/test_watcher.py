@@ -380,3 +380,15 @@ def test_item_that_the_plan_lists_as_related_is_not_suggested():
     harness.wait(30 * DAY).create_issue("tom", "WAZAA", "Rotate the signing keys")
 
     assert read_suggestions(harness, PLAN) == {}
+
+
+def test_waiting_pull_request_is_suggested_for_an_issue_that_is_confirmed_later():
+    harness = start_plan()
+    harness.create_issue("anna", "WAZAA", "Sell gift cards", "Part of #29")
+    issue = harness.create_issue("anna", "WAZAA", "Expired gift cards crash the checkout")
+    pull = open_pull(harness, "anna", "WAZAA", "fix: do not crash the checkout for expired gift cards")
+    assert read_suggestions(harness, PLAN)[pull].solved_issue is None
+
+    say(harness, f"/ecos confirm {issue}")
+
+    assert read_suggestions(harness, PLAN)[pull].solved_issue == harness.get_item_id(issue)
