@@ -30,7 +30,7 @@ def list_model_links(plan: IssueId, work: WorkModel) -> list[Suggestion]:
 
 def list_newest_suggestions(plan: IssueId, work: WorkModel) -> list[Suggestion]:
     """List the suggestions and the model's links as views show them, the newest first."""
-    return sorted(list_suggestions(plan, work), key=lambda row: row.listed_at, reverse=True)
+    return sorted(list_suggestions(plan, work), key=lambda row: row.listed_at)[::-1]
 
 
 def list_suggestions(plan: IssueId, work: WorkModel) -> list[Suggestion]:

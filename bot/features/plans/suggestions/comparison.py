@@ -96,7 +96,8 @@ def find_matches(changes: Changes, audience: Audience, cache: TermCache) -> Iter
             continue
         ranking = PlanRanking(readers, cache)
         for plan in sorted(new_plans):
-            yield from ranking.find_existing_work(plan)
+            # Views show the last suggestions first.
+            yield from reversed(ranking.find_existing_work(plan))
         yield from (match for match in map(ranking.find_plan, items) if match and match.plan in plans)
 
 

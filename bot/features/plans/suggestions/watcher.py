@@ -99,6 +99,8 @@ class WorkWatcher(FeatureWorker):
         for portion in split_changes(to_rank):
             found = await self._context.render_in_thread(partial(self._find_matches, portion, state))
             matches += (match for match in found if portion.new_plans or match.plan not in to_rank.new_plans)
+        # Those of one comparison share their time, so their order says which are the newest.
+        matches.sort(key=lambda match: 0 if match.plan in to_rank.new_plans else state.items[match.item].created_at)
         suggestions = defaultdict[IssueId, list[Suggestion]](list)
         for match in await self._keep_trusted(matches):
             suggestions[match.plan].append(build_suggestion(match, state, self._context.now))

@@ -392,3 +392,14 @@ def test_waiting_pull_request_is_suggested_for_an_issue_that_is_confirmed_later(
     say(harness, f"/ecos confirm {issue}")
 
     assert read_suggestions(harness, PLAN)[pull].solved_issue == harness.get_item_id(issue)
+
+
+def test_roll_up_begins_with_the_newest_of_the_items_that_were_compared_together():
+    harness = start_plan()
+    for title in (INVOICES, "Store gift cards", "Print a logo"):
+        harness.act(acts.OpenIssue("anna", RepoName("gerivdb", "FLUENCE"), title))
+
+    suggestions = read_suggestions(harness, PLAN)
+
+    assert len({row.listed_at for row in suggestions.values()}) == 1
+    assert sorted(suggestions, key=read_roll_up(harness).index) == ["FLUENCE#23", "FLUENCE#22", "FLUENCE#21"]
