@@ -406,3 +406,14 @@ def test_without_a_model_an_item_that_only_cites_the_plans_work_is_not_offered()
     assert named in offered
     assert citing not in offered
     assert citing in list_candidates(harness)
+
+
+def test_summary_does_not_say_that_words_found_the_work_which_a_person_confirmed_for_a_task():
+    harness = start_with_unlinked_work(has_model=False).wait(HOUR)
+    say(harness, f"/ecos confirm {PULL}")
+
+    summary = strip_markup(say(harness, "/ecos docs --summary"))
+
+    assert PULL in summary
+    assert "“Send invoices by mail”" in summary
+    assert "found by its words" not in summary

@@ -293,8 +293,8 @@ class _PlanFactReader:
         self._description = description
         self._items_by_line = _map_lines_to_items(plan, description, audience)
         self._wrapped_starts = find_wrapped_lines(parse_markdown(description).lines, description)
-        is_comparison = purpose is DraftPurpose.LINK_THEORY
-        self._confirmed_work = _list_confirmed_work(plan, description, audience) if is_comparison else []
+        tells_own_work = purpose in (DraftPurpose.LINK_THEORY, DraftPurpose.SUMMARY, DraftPurpose.CHANGELOG)
+        self._confirmed_work = _list_confirmed_work(plan, description, audience) if tells_own_work else []
 
     def build_fact(self, number: int, passage: PlanPassage) -> TheoryFact:
         """Return the fact for the passage that has this ``number`` in the plan, counted from 1."""

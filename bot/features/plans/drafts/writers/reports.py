@@ -108,7 +108,7 @@ class WorkReport:
         if has_sentences:
             self._language = brief.sentence_language
         for work in brief.work:
-            naming_statements = [statement for statement in brief.theory if work.id in statement.refers]
+            naming_statements = [line for line in brief.theory if work.id in (*line.refers, *line.confirmed)]
             matched_statements = [
                 statement
                 for statement in brief.theory
