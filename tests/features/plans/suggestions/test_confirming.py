@@ -61,6 +61,7 @@ def test_confirm_without_an_item_leaves_out_what_the_roll_up_did_not_show_yet(te
 
     assert list_suggested(harness) == {OTHER}
     assert "Not confirmed: 1 suggestion" in reply
+    assert "Confirm by name: `/ecos confirm <item>`" in reply
 
 
 def test_confirm_that_arrives_late_takes_only_what_was_listed_when_it_was_written(monkeypatch):
