@@ -33,7 +33,7 @@ from bot.features.agents.split_drafts.texts import TEXTS as SPLIT_TEXTS
 from bot.features.agents.split_drafts.texts import EmptyPlanClosed
 from bot.features.plans.drafts.commands import Docs
 from bot.features.plans.drafts.inbounds import CrewReported
-from bot.features.plans.drafts.messages import DraftingConfirmed
+from bot.features.plans.drafts.messages import DraftingConfirmed, DraftProposed
 from bot.features.plans.drafts.research.bibliography import TEXTS
 from bot.features.plans.drafts.research.references import find_references, find_unparsed_entries
 from bot.features.plans.drafts.table import OPEN_DRAFTS
@@ -44,11 +44,12 @@ from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say import replies
 from bot.orchestrator.why.cause_history import did_decision_take_effect, read_cause_events
 from bot.record import action
+from bot.record.action import make_action_id
 from bot.record.draft import BibliographyCheckOutcome, BibliographyPapersChecked, CrewFault
 from bot.record.draft_keys import make_report_cause
 from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import Inbound
-from bot.record.payload import Decided, Received
+from bot.record.payload import Decided, Done, Failed, Received
 from bot.state.repo_settings import list_sorted_masters
 from bot.state.views import get_issue_ref
 from bot.system.terminal import get_program_name
@@ -58,6 +59,9 @@ from bot.text.section import find_section, strip_sections
 POLL_INTERVAL_SECONDS = 0.25
 NO_WORKER_TIMEOUT_SECONDS = 2
 """The waiting ends if no worker takes the draft's job for this long."""
+COMMENT_POLL_INTERVAL_SECONDS = 0.05
+COMMENT_TIMEOUT_SECONDS = 10
+"""How long a command waits for GitHub to take the comment with its draft."""
 
 
 class CommandReply(Outcome, total=False):
@@ -163,18 +167,50 @@ def request_draft(environment: Mapping[str, str], words: Sequence[str], *, if_em
         return {**reply, "ok": False, "message": f"Nothing is proposed.\n\n{hint}"}
     with open_ledger_view(environment) as ledger:
         reply["message"] = replies.render_reply(messages, ledger.build_audience())
+    is_refused = False
     if (section := find_section(reply["message"], "draft")) is not None:
         reply |= {"text": section.content, "message": _describe_outcome(BibliographyCheckOutcome.PROPOSED, draft)}
         if is_split and not has_checkboxes(section.content):
             reply["message"] = f"Posted in the issue.\n\nDiscard: `ecos reject {draft}`"
+        is_refused, problem = _wait_for_comment(environment, draft, report[1])
+        reply["message"] = problem or reply["message"]
         if EmptyPlanClosed() in messages:
             reply["message"] += f"\n\n{SPLIT_TEXTS[Language.ENGLISH].empty_plan_closed()}"
-        elif is_split:
+        elif is_split and not is_refused:
             address = describe_draft_address(environment, draft)
             reply["message"] = f"{address}\n\n{reply['message']}"
     if isinstance(report[0], CrewReported):
         reply = add_model_failure(report[0], reply, is_sandbox=is_in_sandbox(environment), is_split=is_split)
-    return {**reply, "ok": not any(message.failed for message in messages)}
+    return {**reply, "ok": not (is_refused or any(message.failed for message in messages))}
+
+
+def _wait_for_comment(environment: Mapping[str, str], draft: str, decided: Decided) -> tuple[bool, str]:
+    """Wait until ``decided`` has posted ``draft``. Return whether GitHub refused, and a message unless it is posted."""
+    action_ids = {
+        make_action_id(decided.cause, position)
+        for position, step in enumerate(decided.actions)
+        if isinstance(step, action.Reply) and DraftProposed(DraftId(draft)) in step.messages
+    }
+    details = f"Details: `ecos why {decided.cause}`"
+    deadline = time.monotonic() + COMMENT_TIMEOUT_SECONDS
+    while action_ids:
+        with open_ledger_reader(environment) as history:
+            payloads = [event.payload for event in read_cause_events(decided.cause, history)]
+        for outcome in payloads:
+            if not isinstance(outcome, Done | Failed) or outcome.action not in action_ids:
+                continue
+            if isinstance(outcome, Done) and outcome.comment is not None:
+                return False, ""
+            if isinstance(outcome, Done) or outcome.retry_at is None:
+                return True, f"Draft `{draft}` is not posted: GitHub did not take the comment.\n\n{details}"
+        if time.monotonic() > deadline:
+            approve = f"Approve: `ecos approve {draft}`"
+            return (
+                False,
+                f"Draft `{draft}` is not posted in the issue yet. ecos keeps trying.\n\n{details}\n\n{approve}",
+            )
+        time.sleep(COMMENT_POLL_INTERVAL_SECONDS)
+    return False, ""
 
 
 def _find_chosen_agent(environment: Mapping[str, str], name: str) -> str:
@@ -339,13 +375,14 @@ def _check_references(environment: Mapping[str, str], words: list[str], issue: s
         print_safe_text(strip_github_markup(reply["message"]), err=True)
         return {**reply, "ok": False}
     print_safe_text(f"Checking {issue}; each reference may take a few seconds.")
-    report, _ = _wait_for_draft_report(environment, draft) or (None, None)
-    if not isinstance(report, BibliographyPapersChecked):
+    report, decided = _wait_for_draft_report(environment, draft) or (None, None)
+    if decided is None or not isinstance(report, BibliographyPapersChecked):
         raise Outage(f"draft {draft} has no result.\n  Details: `ecos why {draft}`")
     with open_ledger_reader(environment) as history:
         text = (report.body and history.get_text(report.body)) or ""
-    message = _describe_outcome(report.outcome, draft)
-    reply |= {"ok": report.complete, "message": message, "draft": draft, "text": text}
+    is_refused, problem = _wait_for_comment(environment, draft, decided)
+    message = problem or _describe_outcome(report.outcome, draft)
+    reply |= {"ok": report.complete and not is_refused, "message": message, "draft": draft, "text": text}
     if not wants_json():
         show_reply(environment, reply)
     return reply
