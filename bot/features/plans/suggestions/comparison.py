@@ -35,7 +35,7 @@ class Changes(Record):
     new_plans: frozenset[IssueId] = frozenset()
     """The issues that have become plans. They are compared with all items."""
     waiting_pulls: frozenset[IssueId] = frozenset()
-    """The pull requests that are suggested for a plan with new links. One may be for an issue that has just joined."""
+    """The suggested pull requests that may be for an issue which has just joined their plan, or left it."""
 
     def __bool__(self) -> bool:
         return bool(self.items or self.new_plans or self.waiting_pulls)
@@ -54,19 +54,23 @@ def find_changes(before: State, after: State) -> Changes:
     earlier_approvals = APPROVALS.of(before)
     items.update(item for item, approval in APPROVALS.of(after).items() if earlier_approvals.get(item) != approval)
     known_plans = {plan for plan in find_master_issues(before) if plan in earlier_items}
-    waiting_pulls = frozenset(_list_pulls_of_plans_with_new_links(before, after))
+    waiting_pulls = frozenset(_list_pulls_affected_by_links(before, after))
     return Changes(frozenset(items), find_watched_plans(after) - known_plans, waiting_pulls)
 
 
-def _list_pulls_of_plans_with_new_links(before: State, after: State) -> Iterator[IssueId]:
-    """Yield the pull requests that wait for a plan itself, if that has a link which it lacked ``before``."""
+def _list_pulls_affected_by_links(before: State, after: State) -> Iterator[IssueId]:
+    """Yield the waiting pull requests whose plan has gained a link, or has lost that with the issue they are for."""
     if after.links is before.links:
         return
     for plan, rows in PLAN_SUGGESTIONS.of(after).items():
-        if _find_confirmed_links(plan, after) - _find_confirmed_links(plan, before):
-            waiting = (row for row in rows if not row.implements_part and row.verdict is not ModelVerdict.CONFIRMED)
-            snapshots = filter(None, (after.items.get(row.item) for row in waiting))
-            yield from (item.id for item in snapshots if item.kind is ItemKind.PULL_REQUEST)
+        old_links, new_links = _find_confirmed_links(plan, before), _find_confirmed_links(plan, after)
+        has_gained_link = not new_links <= old_links
+        unlinked_items = {link.source for link in old_links - new_links}
+        for row in rows:
+            is_affected = row.part in unlinked_items if row.implements_part else has_gained_link
+            is_pull = row.item in after.items and after.items[row.item].kind is ItemKind.PULL_REQUEST
+            if is_affected and is_pull and row.verdict is not ModelVerdict.CONFIRMED:
+                yield row.item
 
 
 def _find_confirmed_links(plan: IssueId, state: State) -> set[Link]:

@@ -393,6 +393,10 @@ def test_waiting_pull_request_is_suggested_for_an_issue_that_is_confirmed_later(
 
     assert read_suggestions(harness, PLAN)[pull].solved_issue == harness.get_item_id(issue)
 
+    say(harness, "/ecos undo")
+
+    assert read_suggestions(harness, PLAN)[pull].solved_issue is None
+
 
 def test_roll_up_begins_with_the_newest_of_the_items_that_were_compared_together():
     harness = start_plan()
