@@ -6,12 +6,14 @@ Changelogs, summaries and ``ecos status --since`` all take their work from here.
 from collections.abc import Collection, Iterable
 
 from bot.basics.vocabulary import Instant, IssueId
+from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.imports import get_link_times_known_since
 from bot.state.model import State
 from bot.work.count import PlanCount, count_plan
 from bot.work.endings import is_open_by_revert
 from bot.work.plan import find_contained_work, find_pulls_that_solve_issues, has_own_work_items, is_pull_request
 from bot.work.reasons import WorkStatus
+from bot.work.reverts import is_merged_revert
 from bot.work.status import WorkModel
 
 
@@ -62,6 +64,25 @@ def find_pulls_beside_issues(count: PlanCount, work: WorkModel) -> set[IssueId]:
     }
 
 
+def find_merged_pulls(issues: Iterable[IssueId], work: WorkModel) -> set[IssueId]:
+    """Find the merged pull requests that close or implement ``issues``. Those of a master issue are its pieces."""
+    return {
+        pull
+        for issue in issues
+        if issue not in work.masters
+        for pull in work.get_neighbours(issue).closing_or_implementing_items
+        if is_pull_request(pull, work)
+        and work.get_final_status(pull) is WorkStatus.DONE
+        and not is_merged_revert(pull, work.state)
+        and not is_work_removed(issue, pull, work.state)
+    }
+
+
+def find_merged_pulls_of_open_issues(items: Iterable[IssueId], work: WorkModel) -> set[IssueId]:
+    """Find the merged work of the open issues among ``items``, which do not stand for it until they are closed."""
+    return find_merged_pulls(filter(work.is_open, items), work)
+
+
 def _may_have_pieces(item: IssueId, work: WorkModel) -> bool:
     is_kept_master = item in work.masters and work.get_final_status(item) is not WorkStatus.DROPPED
     return is_kept_master or has_own_work_items(item, work)
@@ -71,6 +92,15 @@ def list_finished_work(items: Iterable[IssueId], work: WorkModel, since: Instant
     """List those of ``items`` that were finished at ``since`` or later, and still are, the newest first."""
     done = (item for item in items if work.get_final_status(item) is WorkStatus.DONE)
     return sort_by_last_change((item for item in done if work.state.in_state_since.get(item, 0) >= since), work.state)
+
+
+def list_changelog_work(plan: IssueId, work: WorkModel, since: Instant) -> list[IssueId]:
+    """List the work of ``plan``, at any depth, that was finished or merged at ``since`` or later, the newest first."""
+    counted = find_counted_work(plan, work)
+    pulls = find_merged_pulls_of_open_issues(counted, work)
+    own_pulls = find_merged_pulls((plan,), work)
+    pulls |= own_pulls - find_pulls_that_solve_issues(own_pulls, set(counted), work)
+    return list_finished_work(pulls.union(counted), work, since)
 
 
 def sort_by_last_change(items: Iterable[IssueId], state: State) -> list[IssueId]:

@@ -17,6 +17,7 @@ from tests.features.plans.drafts.updates_harness import (
     open_part_issue,
     say,
     start_with_linked_plans,
+    wait_for_updates,
 )
 from tests.replica.harness import ReplicaHarness, parse_issue_name
 
@@ -107,3 +108,17 @@ def test_empty_changelog_says_when_the_last_work_was_finished(language: str, wor
     say(harness, "/ecos docs --changelog --since 1d")
 
     assert words in harness.list_reply_texts(HERE)[-1]
+
+
+@pytest.mark.parametrize("purpose", ["summary", "changelog"])
+def test_report_has_the_merged_pull_request_of_an_open_issue(purpose: str) -> None:
+    harness = start_with_linked_plans(propose_updates=False)
+    issue = open_part_issue(harness, "A logo", HERE)
+    repo = parse_issue_name(HERE).repo
+    harness.act(acts.OpenPull("anna", repo, "Draw a fox", f"Implements {issue}", number=900))
+    harness.act(acts.MergePull("anna", repo, 900))
+    wait_for_updates(harness)
+
+    say(harness, f"/ecos docs --{purpose}")
+
+    assert "“Draw a fox”; its issue is still open" in approve_and_read_section(harness, purpose)

@@ -11,6 +11,7 @@ from bot.work.count import PlanCount, count_plan, list_open_entries_by_plan
 from bot.work.period import (
     find_counted_work,
     find_join_time,
+    find_merged_pulls_of_open_issues,
     find_pulls_beside_issues,
     find_reverted_pulls_beside,
     list_finished_work,
@@ -36,6 +37,8 @@ class PlanStatus(Record, kw_only=True):
     """The work that was finished in the period, the newest first, at any depth."""
     finished_pieces: tuple[tuple[IssueId, ...], ...]
     """The pieces of ``count`` that were finished in the period, each as its items among ``finished``."""
+    merged_for_open_issues: tuple[IssueId, ...]
+    """The pull requests among ``finished`` whose issues are still open."""
     new: tuple[IssueId, ...]
     """The open work that joined the plan in the period."""
     blocked: tuple[IssueId, ...]
@@ -56,8 +59,8 @@ class PlanStatus(Record, kw_only=True):
     @property
     def finished_parts(self) -> list[IssueId]:
         """The finished work that is only a part of a piece."""
-        whole_items = {item for piece in self.finished_pieces for item in piece}
-        return [item for item in self.finished if item not in whole_items]
+        listed_apart = set(self.merged_for_open_issues).union(*self.finished_pieces)
+        return [item for item in self.finished if item not in listed_apart]
 
     @property
     def is_quiet(self) -> bool:
@@ -127,7 +130,8 @@ def _build_plan_status(
     parents = _leave_out_work_of_inner_plans(plan, counted | find_reverted_pulls_beside(counted, plan, work), work)
     unfinished = [item for item in parents if work.get_final_status(item) is None]
     listed = parents.keys() - find_pulls_beside_issues(count, work)
-    finished = list_finished_work(listed, work, since)
+    merged = find_merged_pulls_of_open_issues(parents, work) - listed
+    finished = list_finished_work(listed | merged, work, since)
     done_pieces = {item: piece for piece in count.list_pieces_with_status(WorkStatus.DONE) for item in piece.items}
     finished_pieces: dict[Piece, list[IssueId]] = {}
     for item in filter(done_pieces.__contains__, finished):
@@ -148,6 +152,7 @@ def _build_plan_status(
         inner_plans=tuple(item for item in parents if item in work.masters),
         finished=tuple(finished),
         finished_pieces=tuple(map(tuple, finished_pieces.values())),
+        merged_for_open_issues=tuple(filter(merged.__contains__, finished)),
         new=tuple(new),
         blocked=tuple(item for item in stuck if work.get_status(item) is WorkStatus.BLOCKED),
         on_hold=tuple(item for item in stuck if work.get_status(item) is WorkStatus.ON_HOLD),

@@ -105,6 +105,7 @@ def _render_plan(
         yield f"- {texts.inner_plans(names=_join_names(status.inner_plans, audience, is_short))}"
     yield from render_list(texts.finished(), status.finished_pieces, render_piece)
     yield from render_list(texts.finished_parts(), status.finished_parts, render_item)
+    yield from render_list(texts.merged_for_open_issues(), status.merged_for_open_issues, render_item)
     yield from render_list(texts.new(), status.new, render_item)
     yield from render_list(texts.blocked(), status.blocked, render_stuck_item)
     yield from render_list(texts.on_hold(), status.on_hold, render_stuck_item)

@@ -27,7 +27,13 @@ from bot.text.escape import escape_for_github
 from bot.text.plain import sanitize_quotation
 from bot.text.templates import Markdown, TemplateMacros
 from bot.work.endings import get_end_reason
-from bot.work.period import find_counted_work, list_finished_work, sort_by_last_change
+from bot.work.period import (
+    find_counted_work,
+    find_merged_pulls_of_open_issues,
+    list_changelog_work,
+    list_finished_work,
+    sort_by_last_change,
+)
 from bot.work.reasons import ReasonKind
 from bot.work.suggestions import list_model_links
 from bot.work.texts import render_also_open
@@ -60,6 +66,7 @@ class WorkReport:
         self._quoted_words: dict[str, str] = {}
         """For the words of each entry of the plan, those by which it is quoted."""
         self._counted_work = find_counted_work(draft.item, audience.work)
+        self._merged_for_open_issues = find_merged_pulls_of_open_issues(self._counted_work, audience.work)
         plans = (draft.item, *self._counted_work)
         self._model_links = {link.item for plan in plans for link in list_model_links(plan, audience.work)}
 
@@ -207,7 +214,9 @@ class WorkReport:
         if item in self._model_links:
             marker = self._say.found_by(engine=DraftAuthorKind.CREW.value)
         blockers = self._render_blockers(self._list_blockers(item))
-        return f"- {self._say.work_for(name=name, entry=entry, how=marker, blockers=blockers)}"
+        has_open_issue = item in self._merged_for_open_issues
+        row = self._say.work_for(name=name, entry=entry, how=marker, blockers=blockers, has_open_issue=has_open_issue)
+        return f"- {row}"
 
     def _quote_entry(self, words: str) -> Markdown:
         """Quote an entry of the plan: in full the first time, and by its first words after that.
@@ -336,7 +345,7 @@ class SummaryReport(WorkReport):
         self._own_progress = own
         self._uncounted_pulls = sorted(own.count.uncounted_pulls, key=audience.get_state_change_time, reverse=True)
         self._items_by_status = {
-            "finished": list_finished_work(items, work, Instant(0)),
+            "finished": list_finished_work(self._merged_for_open_issues.union(items), work, Instant(0)),
             "not-planned": [item for item in items if get_end_reason(item, audience.state) is ReasonKind.NOT_PLANNED],
             "reverted": [item for item in items if get_end_reason(item, audience.state) is ReasonKind.REVERTED],
             "blocked": [item for item in left if work.is_blocked(item)],
@@ -388,7 +397,7 @@ class ChangelogReport(WorkReport):
     """The section that lists the finished work of an issue, and of the plans in it, by day, the newest first."""
 
     def list_subjects(self) -> list[IssueId]:
-        return list_finished_work(self._counted_work, self._audience.work, self._draft.since)
+        return list_changelog_work(self._draft.item, self._audience.work, self._draft.since)
 
     def _render_lines(self) -> Iterator[str]:
         finished = self.list_subjects()
@@ -412,11 +421,9 @@ class ChangelogReport(WorkReport):
 def explain_empty_report(item: IssueId, purpose: DraftPurpose, audience: Audience, language: Language) -> Markdown:
     """Say why a draft about ``item`` has nothing to propose."""
     say = TEXTS[language]
-    if purpose is DraftPurpose.CHANGELOG:
-        work = audience.work
-        if finished := list_finished_work(find_counted_work(item, work), work, Instant(0)):
-            finished_at = audience.get_state_change_time(finished[0])
-            return say.nothing_finished_since(last_day=format_day(finished_at) if finished_at else "")
+    if purpose is DraftPurpose.CHANGELOG and (finished := list_changelog_work(item, audience.work, Instant(0))):
+        finished_at = audience.get_state_change_time(finished[0])
+        return say.nothing_finished_since(last_day=format_day(finished_at) if finished_at else "")
     return say.nothing_to_report(purpose=purpose.value)
 
 

@@ -193,3 +193,19 @@ def test_text_says_why_work_is_on_hold_but_not_how_to_repair_it(week):
     revert(week, pull)
 
     assert "reverted it\n" in render(week)
+
+
+@pytest.mark.parametrize("issue", [REDEEM, SELL])
+def test_merged_pull_request_of_an_open_issue_is_told_in_its_period_and_not_counted(week, issue):
+    pull = week.pull(f"Implements {issue}")
+    week.merge(pull)
+    period = week.build_status(CARDS)
+
+    text = render_period_status(period, Audience(week.state, week.history.get_text, "", None, week.now), is_short=True)
+
+    assert week.name(period.plans[0].finished) == [pull, STORE]
+    assert ": 1 finished" in text
+    assert f"- Merged for open issues: {pull}" in text
+    assert "Parts finished" not in text
+    week.skip(10)
+    assert week.get_plan_status(CARDS).finished == ()
