@@ -165,8 +165,8 @@ class StatusReason(Record):
     """The plan whose entry states the dependency."""
     asker: str = ""
     """The name of whoever asked the open question."""
-    reference: str = ""
-    """The item itself, as a command in the threads of ``items`` names it."""
+    unlinks: tuple[str, ...] = ()
+    """The comments that would end the reason. Each names its items in full, so it means the same in every thread."""
     quotes: tuple[Span, ...] = ()
     """The passages in people's texts that the reason is about."""
     is_past_limit: bool = False

@@ -7,6 +7,7 @@ from bot.state.feature_tables.claims import ClaimStage
 from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
 from bot.state.feature_tables.removed_work import is_work_removed
 from bot.state.feature_tables.taken import find_taken_reason
+from bot.state.views import get_issue_ref
 from bot.work import no_work
 from bot.work.dependencies import Dependency, DependencyGraph
 from bot.work.endings import is_dropped
@@ -32,6 +33,11 @@ def find_blocked_reasons(item: IssueId, work: DependencyGraph) -> Iterator[Statu
             through=None if dependent == item else dependent,
             plan=plan,
             quotes=tuple(blocker.sequence for blocker in blockers if blocker.sequence),
+            unlinks=tuple(
+                f"/ecos unlink {get_issue_ref(work.state, dependent)} depends-on {get_issue_ref(work.state, row.item)}"
+                for row in blockers
+                if row.sequence
+            ),
         )
 
 
@@ -41,18 +47,20 @@ def explain_revert(item: IssueId, work: DependencyGraph) -> StatusReason:
     snapshot = state.items[item]
     if snapshot.kind is ItemKind.PULL_REQUEST:
         reverts = tuple(list_reverts_in_effect(item, state))
-        return StatusReason(ReasonKind.PULL_REVERTED, reverts, redo_target=find_redo_target(item, state))
+        unlink = f"/ecos unlink {get_issue_ref(state, item)}"
+        redo_target = find_redo_target(item, state)
+        return StatusReason(ReasonKind.PULL_REVERTED, reverts, unlinks=(unlink,), redo_target=redo_target)
     pulls = tuple(pull for pull in list_reverted_solutions(item, state) if work.sees(pull.repo))
     if snapshot.state is ItemState.OPEN:
-        return StatusReason(ReasonKind.IMPLEMENTATION_REVERTED, pulls, reference=_name_issue_at(pulls, item, work))
+        return StatusReason(ReasonKind.IMPLEMENTATION_REVERTED, pulls, unlinks=_format_unlinks(item, pulls, work))
     return StatusReason(ReasonKind.SOLUTION_REVERTED, pulls)
 
 
-def _name_issue_at(pulls: tuple[IssueId, ...], issue: IssueId, work: DependencyGraph) -> str:
-    """Return ``issue`` as a command in the threads of ``pulls`` names it."""
-    is_in_same_repo = all(pull.repo == issue.repo for pull in pulls)
-    repository = "" if is_in_same_repo else work.state.repositories[issue.repo].snapshot.name
-    return f"{repository}#{issue.number}"
+def _format_unlinks(issue: IssueId, pulls: tuple[IssueId, ...], work: DependencyGraph) -> tuple[str, ...]:
+    """Format the comments that untie ``issue`` from ``pulls``."""
+    # Without `from`, the same words in a plan's thread would take the issue out of the plan.
+    name = get_issue_ref(work.state, issue)
+    return tuple(f"/ecos unlink {name} from {get_issue_ref(work.state, pull)}" for pull in pulls)
 
 
 def find_in_progress_reasons(
@@ -108,7 +116,7 @@ def _find_reason_issue_is_not_work(issue: IssueId, work: DependencyGraph) -> Ite
     elif work.is_linked(issue) and no_work.is_finished_epic(issue, work, work.is_item_or_its_original_done):
         yield StatusReason(ReasonKind.PARTS_DONE)
     elif pulls := _find_merged_implementations(issue, work):
-        yield StatusReason(ReasonKind.IMPLEMENTATION_MERGED, pulls, reference=_name_issue_at(pulls, issue, work))
+        yield StatusReason(ReasonKind.IMPLEMENTATION_MERGED, pulls, unlinks=_format_unlinks(issue, pulls, work))
 
 
 def _find_unclaimed_closing_pulls(

@@ -83,7 +83,7 @@ def render_reason(
         quotes=_quote_spans(reason.quotes, words, language) if words else "",
         blocker_limit=MAX_BLOCKERS_PER_TEXT if reason.is_past_limit else 0,
         asker=reason.asker,
-        reference=reason.reference,
+        unlinks=Markdown(", ").join(Markdown(quote_as_code(command)) for command in reason.unlinks[:MAX_NAMED_ITEMS]),
         plan=name(reason.plan) if reason.plan else "",
         in_thread=in_thread,
         is_for_issue=reason.redo_target is RedoTarget.ISSUE,

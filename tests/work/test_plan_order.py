@@ -1,5 +1,7 @@
 """Tests of how the order that a plan states for its entries blocks their issues."""
 
+import re
+
 import pytest
 
 from bot.lab.sandbox import acts
@@ -44,6 +46,29 @@ def test_unlink_command_overrides_plan_order_even_after_plan_is_edited():
     assert "no longer waits" in harness.list_reply_texts(SELL)[-1]
     assert harness.explain(SELL) == "ready"
     assert harness.list_labels(SELL) == []
+
+
+@pytest.mark.parametrize("thread", [PLAN, STORE, SELL])
+def test_hint_to_overrule_an_order_frees_the_issue_and_keeps_the_plan_in_any_thread(thread):
+    harness = PlanHarness(CHAIN, sub_issues=(STORE, SELL))
+    (command,) = re.findall(r"`(/ecos unlink .*?)`", harness.explain(SELL))
+
+    harness.comment_and_settle("anna", thread, command)
+
+    assert harness.explain(SELL) == "ready"
+    assert sorted(harness.list_ready_issues(plan=PLAN)) == [STORE, SELL]
+
+
+@pytest.mark.parametrize("is_in_plan", [True, False])
+def test_hint_to_unlink_merged_work_frees_the_issue_and_keeps_it_in_the_plan(is_in_plan):
+    harness = PlanHarness(CHAIN, sub_issues=(STORE, SELL))
+    pull = harness.pull("Implements #32")
+    harness.merge(pull)
+    (command,) = re.findall(r"`(/ecos unlink .*?)`", harness.explain(STORE))
+
+    harness.comment_and_settle("anna", PLAN if is_in_plan else pull, command)
+
+    assert harness.list_ready_issues(plan=PLAN) == [STORE]
 
 
 def test_unlinking_explicit_dependency_also_overrides_matching_plan_order():

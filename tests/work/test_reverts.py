@@ -201,9 +201,10 @@ def test_open_issue_waits_for_a_person_after_the_revert_of_its_pull_request(titl
     press_revert(replica, pull)
     assert get_work_status(replica) is WorkStatus.ON_HOLD
     assert "close it, or if work is left" not in read_roll_up(replica)
-    assert "`/ecos unlink #31` there" in read_roll_up(replica)
+    command = f"/ecos unlink gerivdb/WAZAA#31 from gerivdb/{pull}"
+    assert f"`{command}` there" in read_roll_up(replica)
 
-    replica.comment("anna", pull, "/ecos unlink #31")
+    replica.comment("anna", pull, command)
     settle(replica)
     assert get_work_status(replica) is WorkStatus.READY
 
@@ -395,8 +396,9 @@ def test_reverted_work_without_issue_or_task_is_unlinked_in_the_plan_as_advised(
     merge_new_pull(replica, "Part of #29", "Dust")
     pull = merge_new_pull(replica, words)
     press_revert(replica, pull)
-    assert "revert that, or take it out of its plan with `/ecos unlink`" in read_roll_up(replica)
+    command = f"/ecos unlink gerivdb/{pull}"
+    assert f"revert that, or take it out of its plan by writing `{command}` in the plan" in read_roll_up(replica)
 
-    assert "Link removed" in say(replica, f"/ecos unlink {pull}")
+    assert "Link removed" in say(replica, command)
 
     assert get_progress(replica) == (1, 1, 0, True)

@@ -187,7 +187,7 @@ def test_critical_path_says_how_to_close_or_unlink_an_issue_whose_work_is_merged
         (signal,) = (signal for signal in list_signals(audience) if signal.rule == "critical-path")
         return render_signal(signal, audience)
 
-    command = f"/ecos unlink {issue.removeprefix('WAZAA') if pull == INFERRED else f'gerivdb/{issue}'}"
+    command = f"/ecos unlink gerivdb/{issue} from gerivdb/{pull}"
     advice = f"close it, or if work is left, write `{command}` in {pull}"
     assert f"and is in review (still open after {pull} was merged: {advice})." in read_row()
 
