@@ -93,6 +93,7 @@ def place_open_work(plan: IssueId, count: PlanCount, work: WorkModel) -> dict[Pl
     """Map each open item and task of ``plan`` at any depth, and each of their open blockers, to its place."""
     own_items = count.items.union(find_contained_work(plan, work))
     open_items = find_remaining_items(plan, work).union(filter(work.counts_as_open, count.items)) - {plan}
+    open_items -= _find_pulls_shown_as_their_issues(open_items | {plan}, work)
     places: dict[PlanPart, Place] = {
         item: Place.NESTED if item in own_items else Place.OUTSIDE for item in sorted(open_items)
     }
@@ -103,6 +104,15 @@ def place_open_work(plan: IssueId, count: PlanCount, work: WorkModel) -> dict[Pl
     open_pieces = count.list_pieces_with_status(None)
     places.update((_choose_part(plan, piece, work), Place.COUNTED) for piece in open_pieces)
     return places
+
+
+def _find_pulls_shown_as_their_issues(items: set[IssueId], work: WorkModel) -> set[IssueId]:
+    """Find the open pull requests that implement one of ``items``, other than a master issue, and block none."""
+    pulls = {pull for item in items - work.masters for pull in work.get_neighbours(item).implemented_by}
+    if not pulls:
+        return pulls
+    blockers = {blocker.item for item in items for blocker in work.find_blockers(item)}
+    return set(filter(work.is_open, pulls - blockers))
 
 
 def count_statuses_by_place(

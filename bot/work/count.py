@@ -68,7 +68,8 @@ def count_plan(plan: IssueId, work: WorkModel) -> PlanCount:
     is_master = plan in work.masters
     named_pulls = list_pieces_named_after_plan(plan, work) if is_master and not progress.has_work else ()
     model_pieces, model_pulls = _divide_model_links(plan, work)
-    count = PlanCount((*progress.pieces, *named_pulls, *model_pieces))
+    pieces = (piece for piece in progress.pieces if is_master or not _is_pull_for_issue(piece, plan, work))
+    count = PlanCount((*pieces, *named_pulls, *model_pieces))
     count = replace(count, uncounted_pulls=(*_list_uncounted_pulls(plan, count.items, work), *model_pulls))
     if not count.total:
         return count
@@ -91,6 +92,11 @@ def count_plan(plan: IssueId, work: WorkModel) -> PlanCount:
         also_open_items=tuple(sorted(open_items)),
         open_pulls=open_pulls,
     )
+
+
+def _is_pull_for_issue(piece: Piece, issue: IssueId, work: WorkModel) -> bool:
+    """Return whether ``piece`` is only a pull request that implements ``issue``, and stands for none of its tasks."""
+    return piece.entry is None and work.are_pulls_for(piece.items, issue)
 
 
 def list_open_goals_by_plan(plan: IssueId, work: WorkModel) -> dict[IssueId, list[PlanEntry]]:

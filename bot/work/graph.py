@@ -114,6 +114,10 @@ class Graph:
         other_work = self.get_neighbours(item).served_by
         return {**other_work, **parts} if other_work else parts
 
+    def are_pulls_for(self, items: Iterable[IssueId], issue: IssueId) -> bool:
+        """Return whether all ``items`` are pull requests that implement ``issue``."""
+        return all(map(self.get_neighbours(issue).implemented_by.__contains__, items))
+
     def find_containing_items(self, item: IssueId) -> LinkedItems:
         """Return the items whose direct work includes ``item``. This is the inverse of
         :meth:`find_child_work_items`.

@@ -171,6 +171,8 @@ class StatusReason(Record):
     """The passages in people's texts that the reason is about."""
     is_past_limit: bool = False
     """Whether the blockers are unresolved because their text names too many."""
+    are_pulls: bool = False
+    """Whether the open parts are only pull requests that implement the item, which people do not call its parts."""
     redo_target: RedoTarget | None = None
     """What another pull request must be for to take the place of the reverted item."""
 

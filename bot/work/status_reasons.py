@@ -91,7 +91,7 @@ def find_in_progress_reasons(
     if is_linked and (pulls := _find_implementing_pulls(item, taken_by.pull if taken_by else None, work)):
         yield StatusReason(ReasonKind.IMPLEMENTED, pulls)
     if is_linked and (parts := work.find_open_child_work_items(item)):
-        yield StatusReason(ReasonKind.OPEN_PARTS, parts)
+        yield StatusReason(ReasonKind.OPEN_PARTS, parts, are_pulls=work.are_pulls_for(parts, item))
     elif item not in work.masters and state.items[item].kind is ItemKind.ISSUE:
         yield from _find_reason_issue_is_not_work(item, work)
     if item in work.masters:

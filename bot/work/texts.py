@@ -1,7 +1,7 @@
 """Renders statuses and their reasons as text for people."""
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from bot.basics.vocabulary import IssueId, Language, RepoId
 from bot.record.link import MAX_BLOCKERS_PER_TEXT
@@ -75,6 +75,7 @@ def render_reason(
     return templates.reason(
         why=reason.why.value,
         names=templates.some(names=names, more=len(reason.items[MAX_NAMED_ITEMS:])) if names else "",
+        are_pulls=reason.are_pulls,
         several=len(reason.items) > 1,
         through=name(reason.through) if reason.through else "",
         taken=render_who_took_issue(reason.taken, language, advises=advises) if reason.taken else "",
@@ -111,10 +112,18 @@ def render_reasons(
 ) -> Markdown:
     """Render all ``reasons`` as one phrase that follows the name of the item."""
     return Markdown(TEXTS[language].joint() + " ").join(
-        render_reason(reason, name, language, words, in_thread=in_thread, advises=advises) for reason in reasons
+        render_reason(reason, name, language, words, in_thread=in_thread, advises=advises)
+        for reason in _leave_out_repeated_pulls(tuple(reasons))
     )
+
+
+def _leave_out_repeated_pulls(reasons: Sequence[StatusReason]) -> list[StatusReason]:
+    """Leave out that an issue waits for its pull requests, if the other ``reasons`` name them."""
+    named = {item for reason in reasons if not reason.are_pulls for item in reason.items}
+    return [reason for reason in reasons if not (reason.are_pulls and named.issuperset(reason.items))]
 
 
 def list_reason_texts(explained: ExplainedStatus, name: ItemNamer, words: TextLookup | None = None) -> list[str]:
     """Return the reasons for a status in English, as JSON has them."""
-    return [str(render_reason(reason, name, words=words, in_thread=False)) for reason in explained.reasons]
+    reasons = _leave_out_repeated_pulls(explained.reasons)
+    return [str(render_reason(reason, name, words=words, in_thread=False)) for reason in reasons]
