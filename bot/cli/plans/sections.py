@@ -49,11 +49,12 @@ def _format_row(row: Row, max_names: int | None) -> Iterator[str]:
 
 def _format_titled(subjects: Sequence[Subject]) -> str:
     """Name ``subjects``, which have the same title."""
-    first, *others = subjects
-    if others:
-        return f"{collapse_whitespace(first.item.title)}: {', '.join(subject.item.name for subject in subjects)}"
-    pull = first.pull_request
-    return f"{format_item(first.item)}, in {pull.name}" if pull and pull != first.item else format_item(first.item)
+    item = subjects[0].item
+    names = dict.fromkeys(subject.item.name for subject in subjects)
+    if len(names) > 1:
+        return f"{collapse_whitespace(item.title)}: {', '.join(names)}"
+    pulls = [pull.name for subject in subjects if (pull := subject.pull_request) and pull != item]
+    return f"{format_item(item)}, in {', '.join(pulls)}" if pulls else format_item(item)
 
 
 def format_item(item: NamedItem) -> str:

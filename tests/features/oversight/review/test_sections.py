@@ -5,7 +5,9 @@ from copy import replace
 import pytest
 
 from bot.basics.vocabulary import Language, RepoName, Visibility
+from bot.cli.plans.sections import format_section
 from bot.features.oversight.review import sections
+from bot.features.oversight.review.data import NamedItem
 from bot.features.oversight.review.plan_comment.rendering import KINDS_IN_MERGE_LIST, MAX_REVIEW_CHARS
 from bot.features.oversight.review.section_rows import Quote, Row, Subject
 from bot.features.oversight.review.sections import SectionKind
@@ -131,3 +133,13 @@ def test_doubts_about_dropped_work_stand_below_the_dropped_issue_in_each_view():
     for text in (page, tell(night, "/ecos plan"), terminal[Surface.WHOLE_PLAN], terminal[Surface.PLAN_SUMMARY]):
         assert "Worth a look" not in text
         assert "test_vat" in text.partition("Dropped issues")[2]
+
+
+def test_terminal_names_an_issue_once_with_each_of_its_pull_requests():
+    issue, *pulls = (NamedItem(f"web#{number}", "acme/web", number, "Knob", "open", "") for number in (1, 2, 3))
+    row = Row(subjects=tuple(Subject(issue, pull) for pull in pulls), has_titles=True)
+    section = sections.Section(
+        kind=SectionKind.NOT_CHECKED, tone=sections.Tone.UNKNOWN, title="Not checked", caption="", note="", rows=(row,)
+    )
+
+    assert [*format_section(section)][1:] == ["  web#1 Knob, in web#2, web#3"]
