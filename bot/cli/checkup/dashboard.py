@@ -32,7 +32,11 @@ def check_dashboard(environment: Mapping[str, str], app: RegisteredApp | None = 
     sign_in_note = "" if settings.client_id else f"; no sign-in{key_hint}"
     yield report_ok("dashboard", f"the settings for {url} are valid{sign_in_note}")
     if settings.client_id:
-        yield report_skipped("sign-in", f"not tried: the App's callback URL must be {url}{SIGN_IN_CALLBACK_PATH}")
+        # GitHub's API does not show an App's callback URLs, so this line appears even if they are right.
+        callback = f"{url}{SIGN_IN_CALLBACK_PATH}"
+        yield report_skipped(
+            "sign-in", f"only a browser can try it; if it fails, give the App the callback URL {callback}"
+        )
         if app is None or not app.is_known_public:
             yield report_skipped("sign-in", _describe_private_app_limit(app))
     if settings.host not in LOOPBACK_HOSTS and not settings.url:
@@ -50,4 +54,4 @@ def _describe_private_app_limit(app: RegisteredApp | None) -> str:
     limit = (
         describe_sign_in_limit(app.owner, personal=app.personal) if app else describe_sign_in_limit("", personal=False)
     )
-    return f"if the App is private, {limit}: make it public in its settings, under Advanced"
+    return f"if the App is private, {limit}: to let others in, make it public in its settings, under Advanced"

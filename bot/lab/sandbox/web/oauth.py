@@ -39,7 +39,8 @@ def respond(world: World, request: Request, now: Instant) -> Response:
     if request.path != PATH.format(step="authorize") or query.get("client_id") != store.app.client_id:
         return Response(404, _HTML, pages.mistake(view, "No App has this client_id.").encode())
     if not (back in store.app.callbacks if store.app.callbacks else _LOCAL.fullmatch(back)):
-        return Response(400, _HTML, pages.mistake(view, "The App has no such callback URL.").encode())
+        words = "The App has no such callback URL. To change it, repeat ecos setup with --dashboard URL --replace."
+        return Response(400, _HTML, pages.mistake(view, words).encode())
     if "code_challenge" in query and query.get("code_challenge_method") != "S256":
         return Response(400, _HTML, pages.mistake(view, "code_challenge_method must be S256.").encode())
     user = store.user_named(query.get("as", ""))
