@@ -16,7 +16,7 @@ from bot.basics.vocabulary import CommentId, Index, InstallationId, Instant, Iss
 from bot.record.import_pages import PageListed
 from bot.record.kind import kind
 from bot.record.link import Link, Origin
-from bot.record.log_text import LogFormatter
+from bot.record.log_text import LogFormatter, name_actor
 from bot.record.snapshots import Actor as Actor  # noqa: PLC0414 modules import these from here
 from bot.record.snapshots import Branches, Marks, ReviewStance
 from bot.record.snapshots import CommentSnapshot as CommentSnapshot  # noqa: PLC0414
@@ -371,7 +371,8 @@ class DashboardCommandSubmitted(FeatureInbound, omit_defaults=True):  # so that 
     """What the person typed after the command. It is a text, so that it can be erased."""
 
     def describe(self, log: LogFormatter) -> str:
-        return f"on the dashboard, {self.by.login} chose `{' '.join(self.words)}` for {log.format_item(self.item)}"
+        command = " ".join(self.words)
+        return f"on the dashboard, {name_actor(self.by)} chose `{command}` for {log.format_item(self.item)}"
 
 
 class CrewOutputInbound(FeatureInbound):

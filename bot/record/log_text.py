@@ -5,8 +5,10 @@ from typing import Protocol
 
 from bot.basics.vocabulary import OPERATOR, Instant, IssueId, Permission, RepoId, TextId
 from bot.record.link import Link, Origin, Provenance
-from bot.record.snapshots import GHOST
+from bot.record.snapshots import GHOST, Actor
 from bot.record.text import Span
+
+OPERATOR_IN_WORDS = "whoever runs ecos"
 
 
 class LogFormatter(Protocol):
@@ -41,12 +43,17 @@ def hide_ghost_login(login: str) -> str:
     return "" if login == GHOST.login else login
 
 
+def name_actor(actor: Actor) -> str:
+    """Return the login of ``actor``, or words for whoever runs ecos, who has no account."""
+    return OPERATOR_IN_WORDS if actor.is_operator else actor.login
+
+
 def format_provenance(provenance: Provenance) -> str:
     """Format a person and their right as ``anna (admin rights)``, or as ``somebody`` if GitHub did not say
     who it was. The operator has no login.
     """
     if provenance.by == OPERATOR and provenance.right is Permission.ADMIN:
-        return "the person who runs ecos"
+        return OPERATOR_IN_WORDS
     if not hide_ghost_login(provenance.login):
         return "somebody"
     return f"{provenance.login} ({format_permission(provenance.right)} rights)"

@@ -341,7 +341,7 @@ def test_status_on_a_terminal_begins_without_internal_figures(ecos: Ecos, monkey
 
 
 def test_operator_is_not_shown_as_a_github_account() -> None:
-    assert format_provenance(Provenance(OPERATOR, "root", Permission.ADMIN)) == "the person who runs ecos"
+    assert format_provenance(Provenance(OPERATOR, "root", Permission.ADMIN)) == "whoever runs ecos"
 
 
 def test_piped_status_keeps_its_figures_and_says_where_they_are_explained(ecos: Ecos) -> None:

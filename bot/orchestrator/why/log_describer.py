@@ -35,7 +35,7 @@ from bot.record.inbound import (
     TextRereadDue,
 )
 from bot.record.link import Link, Origin
-from bot.record.log_text import format_permission, hide_ghost_login
+from bot.record.log_text import OPERATOR_IN_WORDS, format_permission, hide_ghost_login
 from bot.record.observed import DecisionObservations
 from bot.record.text import Span
 from bot.state.keys import parse_item_key
@@ -124,7 +124,7 @@ class LogDescriber(Record):
             ):
                 return self._describe_code_event(inbound)
             case TerminalCommandSubmitted(words=words):
-                return f"the person who runs ecos typed on the terminal: {quote_as_code(' '.join(words))}"
+                return f"{OPERATOR_IN_WORDS} typed on the terminal: {quote_as_code(' '.join(words))}"
             case TextRereadDue(_, origin):
                 return f"{self.format_origin(origin)} may name an item that is known by now"
             case ImportEnded(repo):

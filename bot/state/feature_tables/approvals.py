@@ -6,7 +6,7 @@
 from bot.basics.record import Record
 from bot.basics.vocabulary import Duration, Index, Instant, IssueId, RepoId, UserId
 from bot.record.kind import Fact, kind
-from bot.record.log_text import LogFormatter
+from bot.record.log_text import LogFormatter, name_actor
 from bot.record.observed import PLACEHOLDER_USER_ID
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.agents import is_registered_bot
@@ -58,7 +58,7 @@ class TextApproved(Fact):
         APPROVALS.put(branch, self.item, self.approval, index)
 
     def describe(self, log: LogFormatter) -> str:
-        return f"{self.approval.by.login} approved the text of {log.format_item(self.item)} for agents"
+        return f"{name_actor(self.approval.by)} approved the text of {log.format_item(self.item)} for agents"
 
 
 class BotEdit(Record):

@@ -9,7 +9,7 @@ from enum import StrEnum
 from bot.basics.record import Record
 from bot.basics.vocabulary import CommentId, Index, Instant, IssueId, TextId
 from bot.record.kind import Fact, kind
-from bot.record.log_text import LogFormatter
+from bot.record.log_text import LogFormatter, name_actor
 from bot.record.snapshots import Actor
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -125,7 +125,8 @@ class ConsentGiven(Fact):
     is_for_tests: bool = False
 
     def describe(self, log: LogFormatter) -> str:
-        return f"{self.by.login} allowed {'tests' if self.is_for_tests else 'work'} on {log.format_item(self.item)}"
+        allowed = "tests" if self.is_for_tests else "work"
+        return f"{name_actor(self.by)} allowed {allowed} on {log.format_item(self.item)}"
 
 
 @kind("request-noted")

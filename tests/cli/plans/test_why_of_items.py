@@ -5,7 +5,11 @@ import re
 
 import pytest
 
+from bot.basics.vocabulary import OPERATOR_LOGIN, UserId
 from bot.cli.main import main
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
+from bot.record.log_text import name_actor
+from bot.record.snapshots import Actor
 from tests.cli.played import PlayedStory
 
 
@@ -27,3 +31,8 @@ def test_why_command_summarizes_events_without_findings_as_a_count(
     assert len(named) + int(rest[1]) == len(causes)
     assert "`ecos why ID`" in touched
     assert touched.count("\n- ") == len(named), "each tells what it found"
+
+
+def test_history_names_whoever_runs_ecos_in_words_and_an_account_by_its_login() -> None:
+    assert name_actor(DASHBOARD_OPERATOR) == "whoever runs ecos"
+    assert name_actor(Actor(UserId(7), OPERATOR_LOGIN)) == "operator"

@@ -2,7 +2,7 @@
 
 from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.record.kind import Fact, kind
-from bot.record.log_text import LogFormatter
+from bot.record.log_text import LogFormatter, name_actor
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import (
     BOT_EDITS,
@@ -37,4 +37,4 @@ class TextEdited(Fact):
 
     def describe(self, log: LogFormatter) -> str:
         edited_part = "the text of" if self.comment == DESCRIPTION_PLACEHOLDER_TIME else "somebody else's comment at"
-        return f"{self.by.login} edited {edited_part} {log.format_item(self.item)}"
+        return f"{name_actor(self.by)} edited {edited_part} {log.format_item(self.item)}"

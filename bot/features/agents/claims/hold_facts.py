@@ -9,7 +9,7 @@ from bot.record.detail import FeatureDetail
 from bot.record.inbound import Actor, FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.record.link import Provenance
-from bot.record.log_text import LogFormatter
+from bot.record.log_text import LogFormatter, name_actor
 from bot.record.message import Message
 from bot.record.payload import Done
 from bot.state.feature_tables.attempts import AGENT_RUNS
@@ -76,7 +76,7 @@ class AnswerSubmitted(FeatureInbound):
     def describe(self, log: LogFormatter) -> str:
         return (
             f"on the {'terminal' if self.on_terminal else 'dashboard'}, "
-            f"{self.by.login} wrote an answer about {log.format_item(self.item)}"
+            f"{name_actor(self.by)} wrote an answer about {log.format_item(self.item)}"
         )
 
 
@@ -89,7 +89,7 @@ class NoChangeConfirmed(FeatureInbound):
     question: TextId
 
     def describe(self, log: LogFormatter) -> str:
-        return f"{self.by.login} confirmed that {log.format_item(self.item)} needs no change"
+        return f"{name_actor(self.by)} confirmed that {log.format_item(self.item)} needs no change"
 
 
 @kind("question-asked")
@@ -148,7 +148,8 @@ class QuestionAnswered(Fact):
     def describe(self, log: LogFormatter) -> str:
         if self.answer is None:
             return f"the question about {log.format_item(self.item)} is open again"
-        return f"{self.answer.login} answered the question about {log.format_item(self.item)}"
+        name = name_actor(self.answer.by) if self.answer.by else self.answer.login
+        return f"{name} answered the question about {log.format_item(self.item)}"
 
 
 @kind("question-settled")

@@ -22,7 +22,7 @@ from bot.record.detail import Details
 from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import Actor, FeatureInbound, Inbound
 from bot.record.kind import kind
-from bot.record.log_text import LogFormatter
+from bot.record.log_text import LogFormatter, name_actor
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.payload import Done
 from bot.state.feature_tables.approvals import APPROVALS, EDITS, AgentWorkApproval
@@ -51,9 +51,9 @@ class PlanFileRead(FeatureInbound):
 
     def describe(self, log: LogFormatter) -> str:
         return (
-            f"{self.by.login} had the file of the plan {log.quote_text(self.title)} read"
+            f"{name_actor(self.by)} had the file of the plan {log.quote_text(self.title)} read"
             if self.is_plan
-            else f"{self.by.login} asked for {log.quote_text(self.title)} without planning"
+            else f"{name_actor(self.by)} asked for {log.quote_text(self.title)} without planning"
         )
 
 

@@ -7,7 +7,7 @@ request gives it to agents.
 from bot.basics.vocabulary import Index, Instant, IssueId
 from bot.features.agents.claims.hold_facts import QuestionAnswered
 from bot.record.kind import Fact, kind
-from bot.record.log_text import LogFormatter
+from bot.record.log_text import LogFormatter, name_actor
 from bot.record.reverts import REVERT_PROFILE
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason, find_intervention_reason
@@ -41,7 +41,7 @@ class RevertGivenToAgents(Fact):
         RUN_REQUESTS.put(branch, self.item, RunRequest(self.by, at=now), index)
 
     def describe(self, log: LogFormatter) -> str:
-        return f"{self.by.login} gave the revert {log.format_item(self.item)} to agents"
+        return f"{name_actor(self.by)} gave the revert {log.format_item(self.item)} to agents"
 
 
 def can_give_revert_to_agents(issue: IssueId, state: State) -> bool:

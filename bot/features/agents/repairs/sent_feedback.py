@@ -16,7 +16,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import Fact, TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import kind
-from bot.record.log_text import LogFormatter
+from bot.record.log_text import LogFormatter, name_actor
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.snapshots import Actor
 from bot.record.text import Span
@@ -48,7 +48,7 @@ class FeedbackSubmitted(FeatureInbound):
     """The open requests that the person makes again, since their repair may have been stopped or given up."""
 
     def describe(self, log: LogFormatter) -> str:
-        return f"{self.by.login} sent feedback on {log.format_item(self.item)}"
+        return f"{name_actor(self.by)} sent feedback on {log.format_item(self.item)}"
 
 
 def decide_feedback(inbound: Inbound, situation: Situation) -> Decision:

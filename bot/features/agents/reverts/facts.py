@@ -8,7 +8,7 @@ from bot.basics.vocabulary import DraftId, Index, Instant, IssueId, RepoId
 from bot.record.detail import FeatureDetail
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
-from bot.record.log_text import LogFormatter
+from bot.record.log_text import LogFormatter, name_actor
 from bot.record.reverts import RevertTask
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.reverts import REVERT_ISSUES
@@ -135,7 +135,7 @@ class RevertConfirmed(FeatureInbound):
     listed: RevertList
 
     def describe(self, log: LogFormatter) -> str:
-        return f"{self.by.login} asked to revert {log.format_item(self.item)}"
+        return f"{name_actor(self.by)} asked to revert {log.format_item(self.item)}"
 
 
 @kind("revert-advanced")

@@ -16,7 +16,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
-from bot.record.log_text import LogFormatter
+from bot.record.log_text import LogFormatter, name_actor
 from bot.state.feature_tables.approvals import AgentWorkApproval, TextApproved
 from bot.state.feature_tables.claims import GIVEN_BACK_BY
 from bot.state.feature_tables.consent import ConsentGiven
@@ -44,7 +44,7 @@ class RunCalled(FeatureInbound):
     """The version of the issue's text that the operator vouches for, if it needs an approval."""
 
     def describe(self, log: LogFormatter) -> str:
-        return f"{self.request.by.login} asked to run {log.format_item(self.item)}"
+        return f"{name_actor(self.request.by)} asked to run {log.format_item(self.item)}"
 
 
 @kind("run-requested")

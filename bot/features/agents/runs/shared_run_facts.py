@@ -6,7 +6,7 @@ from bot.basics.record import replace
 from bot.basics.vocabulary import Index, Instant, IssueId, TextId
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
-from bot.record.log_text import LogFormatter
+from bot.record.log_text import LogFormatter, name_actor
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import AGENT_RUNS, MAX_ATTEMPTS_KEPT
 from bot.state.feature_tables.branch_inspections import BRANCH_INSPECTIONS, BranchInspection
@@ -27,7 +27,7 @@ class TogetherCalled(FeatureInbound):
     together: bool
 
     def describe(self, log: LogFormatter) -> str:
-        return f"{self.by.login} chose how {log.format_item(self.item)} runs"
+        return f"{name_actor(self.by)} chose how {log.format_item(self.item)} runs"
 
 
 @kind("member-begun")

@@ -53,7 +53,7 @@ class DraftCommentEditSubmitted(FeatureInbound):
     text: TextId
 
     def describe(self, log: LogFormatter) -> str:
-        return f"{self.by.login} edited draft {self.draft} on the dashboard"
+        return f"{format_provenance(self.by)} edited draft {self.draft} on the dashboard"
 
 
 @kind("edit-proposal")

@@ -5,7 +5,7 @@ from bot.features.plans.drafts.details import Cited, QuotedSession, StatusMark
 from bot.record.draft import BibliographyPapersChecked, CrewFault, DraftAuthorKind, ModelUsage
 from bot.record.inbound import Actor, CrewOutputInbound, FeatureInbound
 from bot.record.kind import kind
-from bot.record.log_text import LogFormatter
+from bot.record.log_text import LogFormatter, name_actor
 
 LOOKUPS_STEP = "lookups"
 """The name of the step in which ecos records which files the planner of a split read."""
@@ -155,7 +155,7 @@ class DraftJudged(FeatureInbound):
 
     def describe(self, log: LogFormatter) -> str:
         thumb = "👍" if self.approves else "👎"
-        return f"{self.by.login} gave {thumb} to draft {self.draft} of {log.format_item(self.item)}"
+        return f"{name_actor(self.by)} gave {thumb} to draft {self.draft} of {log.format_item(self.item)}"
 
 
 @kind("findings-due")

@@ -12,7 +12,7 @@ from bot.record.inbound import Actor, FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, Provenance
 from bot.record.link_facts import LinkAddedByCommand
-from bot.record.log_text import LogFormatter, format_provenance
+from bot.record.log_text import LogFormatter, format_provenance, name_actor
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.state.feature_tables.unlinked_pairs import record_unlinking, was_unlinked
 from bot.state.keys import make_item_key
@@ -46,7 +46,7 @@ class SuggestionAnswered(FeatureInbound):
     by: Actor
 
     def describe(self, log: LogFormatter) -> str:
-        return f"on the dashboard, {self.by.login} {_describe_answer(self, log)}"
+        return f"on the dashboard, {name_actor(self.by)} {_describe_answer(self, log)}"
 
 
 @kind("suggestion-judged")

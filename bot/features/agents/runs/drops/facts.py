@@ -7,7 +7,7 @@ from bot.basics.vocabulary import Index, Instant, IssueId, ItemState, RepoId
 from bot.record.detail import FeatureDetail
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
-from bot.record.log_text import LogFormatter
+from bot.record.log_text import LogFormatter, name_actor
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.drops import DROPPED_BASES, DROPS, DropStage, IssueDrop, is_reverted
 from bot.state.feature_tables.pull_tests import CommitResult
@@ -84,7 +84,7 @@ class DropCalled(FeatureInbound):
     effects: DropEffects
 
     def describe(self, log: LogFormatter) -> str:
-        return f"{self.by.login} dropped {log.format_item(self.item)}"
+        return f"{name_actor(self.by)} dropped {log.format_item(self.item)}"
 
 
 @kind("revert-called")

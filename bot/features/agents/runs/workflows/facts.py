@@ -11,7 +11,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
-from bot.record.log_text import LogFormatter
+from bot.record.log_text import LogFormatter, name_actor
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import AGENT_RUNS, find_attempt
 from bot.state.feature_tables.bookings import AttemptBooking
@@ -37,7 +37,7 @@ class WorkflowApprovalCalled(FeatureInbound):
     shown: tuple[ShownDiff, ...]
 
     def describe(self, log: LogFormatter) -> str:
-        return f"{self.by.login} asked to approve the workflows of {log.format_item(self.item)}"
+        return f"{name_actor(self.by)} asked to approve the workflows of {log.format_item(self.item)}"
 
 
 @kind("workflows-held")
@@ -66,7 +66,7 @@ class WorkflowsApproved(Fact):
             KEPT_WORKFLOWS.put(branch, self.item, replace(kept, approved_at=now), index)
 
     def describe(self, log: LogFormatter) -> str:
-        return f"{self.by.login} approved the workflows of {log.format_item(self.item)}"
+        return f"{name_actor(self.by)} approved the workflows of {log.format_item(self.item)}"
 
 
 def decide_to_keep_workflows(call: EndCalled, booking: AttemptBooking, claim: Claim, state: State) -> Iterator[Fact]:

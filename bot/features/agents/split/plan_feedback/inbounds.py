@@ -4,7 +4,7 @@ from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
-from bot.record.log_text import LogFormatter
+from bot.record.log_text import LogFormatter, name_actor
 from bot.record.snapshots import Actor
 from bot.record.text import Span
 from bot.state.feature_tables.plan_feedback import PlanFeedback
@@ -19,7 +19,7 @@ class PlanFeedbackSubmitted(FeatureInbound):
     words: Span
 
     def describe(self, log: LogFormatter) -> str:
-        return f"{self.by.login} sent feedback on {log.format_item(self.item)}"
+        return f"{name_actor(self.by)} sent feedback on {log.format_item(self.item)}"
 
 
 class Handover(Record):
