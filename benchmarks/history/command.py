@@ -1,7 +1,7 @@
 """Replays real commits and planted breaks through ecos with its own proposals, and counts the verdicts.
 
-It runs the repositories' code as you, without a sandbox. Their clones are in history/OWNER/NAME, below the folder that
-ECOS_CONFORMANCE_DATA names.
+It runs the repositories' code as you, unless you give --bubblewrap. Their clones are in history/OWNER/NAME, below the
+folder that ECOS_CONFORMANCE_DATA names.
 """
 
 import argparse
@@ -48,7 +48,8 @@ def main(arguments: Sequence[str]) -> int:
     structlog.configure(wrapper_class=structlog.make_filtering_bound_logger("critical"))
     for repository, its_cases in groupby(missing, lambda case: case.repository):
         with TemporaryDirectory(prefix="bench-") as folder, asyncio.Runner(loop_factory=new_event_loop) as loop:
-            loop.run(replay_cases([*its_cases], clones / repository, Path(folder), options.logs, report_row))
+            clone, isolated = clones / repository, options.bubblewrap
+            loop.run(replay_cases([*its_cases], clone, Path(folder), options.logs, report_row, isolated=isolated))
     print(json.dumps(summarise_rows([known[case.name] for case in cases]), indent=2))
     return 0
 
@@ -65,5 +66,6 @@ def _build_parser() -> argparse.ArgumentParser:
     )
     parser.add_argument("--rows", type=Path, metavar="FILE", help="add each row to it, and skip the cases that it has")
     parser.add_argument("--logs", type=Path, metavar="FOLDER", help="where proposals and the runner's logs are kept")
+    parser.add_argument("--bubblewrap", action="store_true", help="isolate the agent and the commands")
     parser.add_argument("--list", type=Path, default=CASES, metavar="FILE", help="another list of commits and breaks")
     return parser

@@ -9,6 +9,9 @@ import time
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Any
+
+from uv import find_uv_bin
 
 from benchmarks.history.cases import Case
 from benchmarks.history.mutations import apply_mutation
@@ -26,6 +29,7 @@ from bot.record.clients import MACHINE_FAULTS, AgentAttemptEnding
 GLANCE_SECONDS = 0.5
 COMMAND_SECONDS = 600
 _INSTALLER_PREFIXES = ("PIP_", "UV_", "NPM_CONFIG_")
+_CACHE_VARIABLES = ("PIP_CACHE_DIR", "UV_CACHE_DIR", "npm_config_cache")
 _ONLY_REGISTRIES = {"GIT_ALLOW_PROTOCOL": "file", "UV_PYTHON_DOWNLOADS": "never"}
 """Keeps the commands from cloning hooks and submodules, and from downloading a Python."""
 _LOWERING_CAUSES = {kind for kind in FindingKind if kind.weight.verdict is not Verdict.NOTHING_FOUND}
@@ -45,7 +49,13 @@ class _Start:
 
 
 async def replay_cases(
-    cases: Sequence[Case], clone: Path, folder: Path, logs: Path | None, report: Callable[[Row], None]
+    cases: Sequence[Case],
+    clone: Path,
+    folder: Path,
+    logs: Path | None,
+    report: Callable[[Row], None],
+    *,
+    isolated: bool,
 ) -> None:
     """Give each case a private repository and an issue, one after the other. ``folder`` is for scratch."""
     scratch, patches = folder / "scratch", folder / "patches"
@@ -57,9 +67,10 @@ async def replay_cases(
         for case in cases:
             await lab.push_as_person(case.name, scratch, *starts[case].refspecs)
         await lab.stage.rest()
+        _provide_uv(lab)
         proposal = await _run_command(lab, "run", "tests", *(f"{OWNER}/{case.name}" for case in cases), "--accept")
         # Without a profile so far, the commands are tried at their first use. That saves a run on most bases.
-        _write_profile(lab, patches)
+        _write_profile(lab, patches, isolated=isolated)
         async with lab.runner(**_build_variables(lab)) as runner:
             for case in cases:
                 row = await _replay_case(lab, runner, case, starts[case].title)
@@ -93,8 +104,19 @@ def _prepare_cases(cases: Sequence[Case], clone: Path, scratch: Path, patches: P
     return starts
 
 
-def _write_profile(lab: Lab, patches: Path) -> None:
-    lab.profiles[PROFILE] = {
+def _provide_uv(lab: Lab) -> None:
+    """Whoever has installed ecos as the README says has uv, but not the programs beside it, such as pytest."""
+    folder = _locate_uv_folder(lab)
+    folder.mkdir()
+    shutil.copy(find_uv_bin(), folder)
+
+
+def _locate_uv_folder(lab: Lab) -> Path:
+    return lab.folder.parent / "programs"
+
+
+def _write_profile(lab: Lab, patches: Path, *, isolated: bool) -> None:
+    profile: dict[str, Any] = {
         "command": [sys.executable, "-I", "-S", patching_agent.__file__, str(patches)],
         "limits": {"attempts": 1},
         "reviewer": False,
@@ -102,6 +124,13 @@ def _write_profile(lab: Lab, patches: Path) -> None:
         "variables": [name for name in os.environ if name.upper().startswith(_INSTALLER_PREFIXES)],
         "environment": _ONLY_REGISTRIES | {"npm_config_prefer_offline": "true"},
     }
+    if isolated:
+        # bubblewrap hides the user's caches, and without any, each set-up downloads and builds all packages again.
+        caches = patches.with_name("caches")
+        caches.mkdir()
+        profile["environment"] |= {name: str(caches / name) for name in _CACHE_VARIABLES}
+        profile["bubblewrap"] = {"read": [patching_agent.__file__], "write": [str(patches), str(caches)]}
+    lab.profiles[PROFILE] = profile
     file = lab.folder / "config/ecos/profiles.yml"
     file.parent.mkdir(parents=True, exist_ok=True)
     file.write_text(json.dumps(lab.profiles), "utf-8")
@@ -151,11 +180,10 @@ async def _run_command(lab: Lab, *arguments: str) -> str:
 
 def _build_variables(lab: Lab) -> dict[str, str]:
     """Return the variables that keep ecos from the user's own profiles. The installers' caches stay the user's."""
-    uv_folder = Path(sys.prefix, "uv", "bin")  # Whoever has installed ecos as the README says has uv.
     return {
         "XDG_CONFIG_HOME": str(lab.folder / "config"),
         "XDG_STATE_HOME": str(lab.folder / "state"),
-        "PATH": f"{os.environ['PATH']}{os.pathsep}{uv_folder}",
+        "PATH": f"{os.environ['PATH']}{os.pathsep}{_locate_uv_folder(lab)}",
     }
 
 
