@@ -6,7 +6,7 @@ from bot.features.pulls.merging.request.landing_facts import store_landing
 from bot.record.detail import FeatureDetail
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
-from bot.record.log_text import LogFormatter
+from bot.record.log_text import LogFormatter, name_actor
 from bot.state.feature_tables.merges import (
     MERGE_REQUESTS,
     MergeNote,
@@ -45,7 +45,7 @@ class MergeCalled(FeatureInbound):
     def describe(self, log: LogFormatter) -> str:
         if self.request is None:
             return f"somebody cancelled the merge of {log.format_item(self.item)}"
-        return f"{self.request.by.login} asked to merge {log.format_item(self.item)}"
+        return f"{name_actor(self.request.by)} asked to merge {log.format_item(self.item)}"
 
 
 @kind("merge-step-due")
@@ -124,7 +124,7 @@ class MergeRequested(Fact):
 
     def describe(self, log: LogFormatter) -> str:
         pulls = (f"{log.format_item(requested.pull)} at {requested.head[:7]}" for requested in self.request.pulls)
-        return f"ecos is to merge for {self.request.by.login}: {', '.join(pulls)}"
+        return f"ecos is to merge for {name_actor(self.request.by)}: {', '.join(pulls)}"
 
 
 @kind("merge-head-moved")

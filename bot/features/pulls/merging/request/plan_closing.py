@@ -9,7 +9,7 @@ from bot.record.action import Action
 from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import kind
-from bot.record.log_text import LogFormatter
+from bot.record.log_text import LogFormatter, name_actor
 from bot.record.snapshots import Actor
 
 
@@ -21,7 +21,7 @@ class PlanClosingCalled(FeatureInbound):
     by: Actor
 
     def describe(self, log: LogFormatter) -> str:
-        return f"{self.by.login} asked to close {log.format_item(self.item)}"
+        return f"{name_actor(self.by)} asked to close {log.format_item(self.item)}"
 
 
 @kind("close-merged-plan")
