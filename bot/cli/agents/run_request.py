@@ -25,11 +25,14 @@ async def request_work(parts: RunnerParts, request: runs.Next) -> bool:
     Return whether another runner of this profile was waiting for that consent, and so goes on with the work.
     """
     if request.issue:
+        # Other work may be waiting for the text of this issue, which is then not meant for an agent itself.
+        if await _allow_work(parts, request.issue, request.profile):
+            return True
         await _request_issue(parts, request.issue)
     elif request.plan:
         await _offer_labels(parts, request.plan)
-    named_item = request.issue or request.plan
-    return bool(named_item and await _allow_work(parts, named_item, request.profile))
+        return await _allow_work(parts, request.plan, request.profile)
+    return False
 
 
 async def _allow_work(parts: RunnerParts, named_item: str, profile: str) -> bool:
