@@ -6,9 +6,11 @@ import anyio
 import pytest
 
 from bot.basics.vocabulary import RepoName
+from bot.features.agents.runs.operations import ALLOW
 from bot.lab.runs.lab import REVIEWER, TOKEN, USER, shop
 from bot.lab.sandbox import acts
 from bot.runner.agents.profile import AgentLaunchProfile
+from bot.runner_api.consent import Allow
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReviewStage
 from tests.end_to_end.process import ecos
 from tests.runner.joining_harness import OWN_FILE, get_pull, plan_together, run_git
@@ -102,6 +104,29 @@ async def test_reviewer_loses_a_secret_variable_once_a_pull_request_has_another_
         await machine.run_once(OWN_FILE)
 
         assert "DB_PASSWORD" not in (seen / "env").read_text()
+
+
+async def test_review_that_meets_an_unallowed_push_waits_and_begins_once_that_is_allowed(tmp_path):
+    async with open_machine(tmp_path, shop("api", "web", policy={"trust": [["shop/api", "shop/web"]]})) as machine:
+        lab = machine.lab
+        await run_plan(machine, tmp_path / "seen", '{"findings": []}')
+        machine.configure(works_for=())
+        pull = get_pull(lab, "shop/api#1")
+        await push_as_reviewer(lab, "api", pull.branch.ref.name, "other@example.org", {"b.py": ""})
+
+        await machine.run_once(OWN_FILE)
+
+        printed = " ".join((await run_command(machine, "plan", PLAN)).split())
+        assert f"not reviewed: it waits for whoever runs ecos, since {REVIEWER} pushed commits to api#3." in printed
+        assert "All reviews of this plan so far took" in printed
+        assert f"Allow the request of {REVIEWER}: ecos run 'api#3' --agent scripted --once" in printed
+
+        await machine.parts.bot.call(ALLOW, Allow("shop/api#3"))
+        assert "starts when a runner is free" in await run_command(machine, "plan", PLAN)
+        await machine.run_once(OWN_FILE)
+
+        [review] = PLAN_REVIEWS.of(lab.stage.run.bot.state).values()
+        assert (review.stage, review.number) == (PlanReviewStage.DONE, 2)
 
 
 @pytest.mark.long

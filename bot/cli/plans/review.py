@@ -121,7 +121,7 @@ def describe_sections(review: Review, without: Collection[SectionKind], max_name
         if section.kind not in without:
             yield from format_section(section, max_names)
         if section.kind is SectionKind.PLAN_REVIEW and (report := review.plan_review) and report.seconds:
-            yield f"  {_format_review_cost(report.seconds, report.dollars)}"
+            yield f"  All reviews of this plan so far {_format_review_cost(report.seconds, report.dollars)}"
     names_unread_threads = any(warning.kind is FindingKind.UNREAD_COMMENTS for warning in review.warnings)
     if not (review.conversation.is_complete or names_unread_threads):
         yield "\nNot all comments on GitHub could be read, so one may still be unanswered."
@@ -129,7 +129,7 @@ def describe_sections(review: Review, without: Collection[SectionKind], max_name
 
 def _format_review_cost(seconds: float, dollars: float | None) -> str:
     cost = "" if dollars is None else f" and cost ${dollars:.2f}"
-    return f"The review took {seconds:.0f} s{cost}."
+    return f"took {seconds:.0f} s{cost}."
 
 
 def _describe_equal_pulls(pulls: Sequence[PullReview]) -> Iterator[str]:
@@ -283,7 +283,7 @@ def _describe_pushed_commit(pushed: PushedCommitReview) -> Iterator[str]:
     if not pushed.has_outdated_review:
         yield from format_feedback(pushed.remarks, indent=6)
     if pushed.proof and (review := pushed.proof.review):
-        yield f"      {_format_review_cost(review.seconds, review.dollars)}"
+        yield f"      The review {_format_review_cost(review.seconds, review.dollars)}"
 
 
 def _describe_test_commands(pushed: PushedCommitReview) -> Iterator[str]:

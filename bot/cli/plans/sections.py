@@ -18,7 +18,7 @@ def format_section(section: Section, max_names: int | None = None) -> Iterator[s
     """Yield the lines of ``section``. A detail names at most ``max_names`` tests or files."""
     yield f"\n{section.title}, {section.caption}:" if section.caption else f"\n{section.title}:"
     if section.note:
-        yield f"  {section.note}"
+        yield from (f"  {line}" for line in section.note.split("\n"))
     for row in section.rows:
         yield from _format_row(row, max_names)
 

@@ -25,7 +25,7 @@ class PlanReviewStage(StrEnum):
     WAITS_FOR_LIMIT = "waits-for-limit"
     """It has not begun, since its profile is paused or has used up its day."""
     UNVOUCHED = "unvouched"
-    """It has not begun, since no agent may read the plan's text."""
+    """Its agent has not begun, since it may not read the plan's text, or the commits that somebody has pushed."""
     CODE_WITHHELD = "code-withheld"
     """It has not begun, since the plan's readers may see the code of none of its pull requests."""
 
@@ -51,6 +51,11 @@ class PlanReview(Record):
     """When it has ended. That stays 0 if its runner was lost, so that another one may begin at once."""
     earlier_repos: tuple[RepoId, ...] = ()
     """The repositories whose code the earlier reviewer got, while ``findings`` are that one's."""
+
+    @property
+    def awaits_consent(self) -> bool:
+        """Whether it waits until a push is allowed. Only the runner finds that out, so the review was booked."""
+        return self.stage is PlanReviewStage.UNVOUCHED and bool(self.name)
 
     @property
     def quotable_repos(self) -> tuple[RepoId, ...]:

@@ -12,6 +12,7 @@ from bot.runner.agents.profile import AgentLaunchProfile
 from bot.runner.attempt.reviewing.asking import ask_until_valid, name_answer_file
 from bot.runner.attempt.reviewing.booking import NotReviewed
 from bot.runner.git.fresh_checkout import BaseCommit
+from bot.runner.git.push_errors import CommitsNotAllowed
 from bot.runner.jobs.plan_review.checkouts import PlanCheckouts
 from bot.runner.jobs.plan_review.prompt import render_plan_prompt
 from bot.runner.jobs.session import JobSession
@@ -59,6 +60,10 @@ class _PlanReviewExecutor:
             review = await self._review()
         except asyncio.CancelledError:
             self._tell(f"The review of {self._job.item} is stopped.")
+            raise
+        except CommitsNotAllowed:
+            # The bot has noted the push, and so knows that this review only waits.
+            await self._session.report(ModelReview(self._reviewer_name, ReviewFailure.FAILED))
             raise
         if await self._session.report(review):
             self._tell_result(review)

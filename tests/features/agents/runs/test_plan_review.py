@@ -177,7 +177,8 @@ def test_review_of_the_plan_is_quoted_on_the_page_and_in_the_terminal(capsys):
 
     show_review(Visitor(harness, "anna").json(path))
 
-    assert f"  > {FINDING.text}\n  The review took 120 s and cost $0.25." in capsys.readouterr().out
+    cost = "All reviews of this plan so far took 120 s and cost $0.25."
+    assert f"  > {FINDING.text}\n  {cost}" in capsys.readouterr().out
     assert FINDING.text in Visitor(harness, "tom").html(path)
     assert Visitor(harness, "tom").json(path)["plan_review"]["dollars"] is None
 

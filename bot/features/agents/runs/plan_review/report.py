@@ -4,6 +4,7 @@ from typing import Literal
 
 from bot.basics.record import Record
 from bot.basics.vocabulary import IssueId, Language
+from bot.features.agents.runs.consent.texts import explain_request_wait
 from bot.features.agents.runs.plan_review.completion import stands_despite_repairs
 from bot.features.pulls.merging.findings.reviewed_heads import has_outdated_result
 from bot.features.pulls.merging.texts import TEXTS as MERGE_TEXTS
@@ -14,10 +15,13 @@ from bot.findings.wording import word_finding
 from bot.orchestrator.say.audience import Audience
 from bot.record.proof import ReviewObjection
 from bot.state.feature_tables.bookings import MICROS_PER_DOLLAR
+from bot.state.feature_tables.consent import RequestKind, RequestWait
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview, PlanReviewStage
+from bot.state.feature_tables.repairs import name_pull_maker
 from bot.state.views import get_issue_ref
 from bot.text.markdown.strip import strip_markdown
 from bot.text.templates import Markdown, MessageTemplates
+from bot.work.requests import list_plan_requests
 
 TEXTS = MessageTemplates(__file__)
 PlanReviewStatus = Literal["running", "nothing-found", "worth-a-look", "not-reviewed"]
@@ -67,6 +71,8 @@ def describe_plan_review(
     words = TEXTS[language].plan_review(
         profile=review.profile,
         stage=review.stage.value,
+        awaits_consent=review.awaits_consent,
+        wait=_explain_wait(plan, audience, language) if review.awaits_consent else "",
         objection=objection if objections else "",
         outdated=MERGE_TEXTS[language].outdated_review() if has_changed and not objections else "",
         only_repaired=has_changed and stands_despite_repairs(plan, review, state, audience.words),
@@ -87,6 +93,17 @@ def describe_plan_review(
         seconds=review.total.time / 1000,
         dollars=review.total.cost / MICROS_PER_DOLLAR or None,
     )
+
+
+def _explain_wait(plan: IssueId, audience: Audience, language: Language) -> str:
+    """Say whose push holds up the review and how to allow it, or nothing once somebody has allowed it."""
+    state = audience.state
+    for push in list_plan_requests(plan, state, None):
+        if push.kind is RequestKind.PUSH and push.head and not push.allowed_by:
+            profile = name_pull_maker(push.item, state)
+            wait = RequestWait(item=push.item, kind=push.kind, by=push.by, at=push.at, profile=profile, logins=())
+            return explain_request_wait(plan, wait, audience, language)
+    return ""
 
 
 def _get_status(review: PlanReview) -> PlanReviewStatus:

@@ -52,6 +52,8 @@ def count_begun_reviews(earlier: PlanReview | None, heads: PullHeads) -> int:
 
 
 def is_retry_due(review: PlanReview, now: Instant) -> bool:
+    if review.awaits_consent:  # No runner takes the job before it may have the commits.
+        return True
     return review.stage is PlanReviewStage.FAILED and now - review.ended >= RETRY_DELAY
 
 
@@ -114,6 +116,8 @@ def _decide_result(call: PlanReviewReported, state: State, now: Instant) -> tupl
         return (use,)
     if call.stage is PlanReviewStage.DONE:
         review = replace(review, findings=call.findings, earlier_repos=())
+    elif call.stage is PlanReviewStage.UNVOUCHED:  # Its agent has not begun, so no try is used up.
+        review = replace(review, number=review.number - 1)
     return use, PlanReviewChanged(plan, replace(review, stage=call.stage, ended=now))
 
 

@@ -25,7 +25,7 @@ from bot.runner_api.plan_reviews import PlanReviewJob
 from bot.state.feature_tables.accounts import find_job_booking, get_profile_account
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branch_inspections import is_head_unread
-from bot.state.feature_tables.consent import Consent
+from bot.state.feature_tables.consent import Consent, RequestKind
 from bot.state.feature_tables.plan_reviews import PLAN_REVIEWS, PlanReview, PlanReviewStage, PullHeads
 from bot.state.feature_tables.shared_runs import SHARED_RUNS, has_state, list_pull_members
 from bot.state.model import State
@@ -107,6 +107,8 @@ class PlanReviewJobs(JobKind[ModelReview]):
         if booking is None or review is None or review.stage is not PlanReviewStage.RUNNING:
             return False
         stage = _STAGE_BY_FAILURE.get(result.failure, PlanReviewStage.FAILED)
+        if stage is PlanReviewStage.FAILED and not booking.use.time and _has_unallowed_push(lease, caller.state):
+            stage = PlanReviewStage.UNVOUCHED
         call = PlanReviewReported(booking.use.profile, lease.token, stage, booking.use.time, booking.use.cost)
         if result.failure or not result.findings:
             await self.runner_calls.submit(call)
@@ -123,6 +125,12 @@ class PlanReviewJobs(JobKind[ModelReview]):
             return False
         # An agent that has begun is paid for, and may finish while the merge waits.
         return bool(booking.use.time) or not rules.is_merge_requested(lease.item, heads, state)
+
+
+def _has_unallowed_push(lease: Lease, state: State) -> bool:
+    """Return whether the runner has found commits of somebody for whom it does not work."""
+    requests = list_plan_requests(lease.item, state, None)
+    return any(request.kind is RequestKind.PUSH for request in lease.taker.list_unallowed(requests))
 
 
 def _find_readiness(plan: IssueId, heads: PullHeads, view: JobView) -> Readiness | None:
