@@ -56,14 +56,19 @@ def _follow_parents(head: str, parents: dict[str, str]) -> list[str]:
     return heads
 
 
+def list_later_foreign_commits(pull: IssueId, state: State) -> list[str]:
+    """List the foreign commits that follow an agent's work in ``pull``, as far as ecos has read its branch."""
+    of_runners = list_runner_commits(pull, state)
+    return [row.commit for row in get_branch_inspection(pull, state).unreported if row.commit not in of_runners]
+
+
 def has_foreign_commits(pull: IssueId, head: str, state: State) -> bool:
     """Return whether ``pull`` has work at ``head`` that no runner pushed."""
     if all(pushed.is_repair for _, pushed in list_commits_pushed_to_pull(pull, state)):
         return True
-    of_runners = list_runner_commits(pull, state)
-    if of_runners.isdisjoint(list_heads_with_same_diff(pull, head, state)):
+    if list_runner_commits(pull, state).isdisjoint(list_heads_with_same_diff(pull, head, state)):
         return True
-    return any(row.commit not in of_runners for row in get_branch_inspection(pull, state).unreported)
+    return bool(list_later_foreign_commits(pull, state))
 
 
 def read_test_proof(pull: IssueId, test: MergeTest, state: State, get_text: TextLookup) -> CommitProof | None:

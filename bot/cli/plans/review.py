@@ -14,7 +14,6 @@ from bot.cli.plans.sections import format_item, format_reasons, format_section
 from bot.features.agents.runs.turns.live_facts import LiveFacts
 from bot.features.oversight.review.builder import describe_review
 from bot.features.oversight.review.data import (
-    FollowedFeedback,
     IssueReview,
     MergeProgress,
     PassConditions,
@@ -22,7 +21,6 @@ from bot.features.oversight.review.data import (
     PushedCommitReview,
     Review,
 )
-from bot.features.oversight.review.followed_feedback import map_followed_feedback
 from bot.features.oversight.review.groups import remove_from_groups
 from bot.features.oversight.review.plan_command import SHORT_SHA_LENGTH
 from bot.features.oversight.review.sections import SectionKind, list_sections
@@ -55,8 +53,7 @@ def fetch_current_review(
 ) -> tuple[Review, MergePrediction | None]:
     """Describe the review of ``item``. A running bot asks GitHub for its checks, and predicts its merge."""
     live = read_live_facts(report)
-    review = describe_review(item, audience, audience.language, live)
-    _add_feedback(review, map_followed_feedback(item, None, audience))
+    review = describe_review(item, audience, audience.language, live, with_feedback=True)
     if report is STOPPED_BOT_REPORT or len(review.pull_requests) > MAX_UNPACED_PULLS:
         return review, None
     pulls = tuple(f"{row.item.repository}#{row.item.number}" for row in review.pull_requests)
@@ -79,20 +76,12 @@ def describe_judged_review(
     observed = list_comment_findings(comments) if comments else []
     observed += (from_plain(ObservedFinding, finding) for finding in judged.findings)
     scope = foresee_scope(item, prediction or predict_from_state(item, audience), audience, observed, comments)
-    review = describe_review(item, audience, audience.language, live, prediction, scope=scope)
-    _add_feedback(review, map_followed_feedback(item, comments, audience))
+    review = describe_review(item, audience, audience.language, live, prediction, scope=scope, with_feedback=True)
     for row in review.pull_requests:
         row.checks = summaries[f"{row.item.repository}#{row.item.number}"] or row.checks
     moved = {row.item for row in review.pull_requests if row.checks.judged_head not in (None, row.head)}
     review.equal_diffs = remove_from_groups(review.equal_diffs, moved)
     return review, prediction
-
-
-def _add_feedback(review: Review, feedback_by_commit: Mapping[str, Sequence[FollowedFeedback]]) -> None:
-    for pull in review.pull_requests:
-        for issue in pull.issues:
-            for pushed in issue.deliveries:
-                pushed.feedback = feedback_by_commit.get(pushed.commit, ())
 
 
 def show_review(document: object) -> None:
@@ -184,10 +173,12 @@ def describe_pull_state(pull: PullReview) -> Iterator[str]:
         yield from (f"  {format_pin_side_effect(finding)}" for finding in pull.pins.findings)
     if pull.has_unread_push:
         yield "  A runner has pushed a newer commit, which ecos has not read yet."
-    if pull.has_untested_commits:
+    if pull.has_untested_commits or pull.foreign_commits:
         repository = pull.item.url.rsplit("/", 2)[0]
         address = f"{repository}/pull/{pull.item.number}/commits"
-        yield f"  It has commits that no runner tested. Read them: {address}"
+        commits = ", ".join(commit[:SHORT_SHA_LENGTH] for commit in pull.foreign_commits)
+        words = "tested" if pull.has_untested_commits else f"pushed: {commits}"
+        yield f"  It has commits that no runner {words}. Read them: {address}"
     if pull.has_conflict:
         yield "  It has a conflict with its base branch."
 

@@ -29,6 +29,7 @@ from bot.features.oversight.review.data import (
     ReviewWarning,
     UnchangedIssue,
 )
+from bot.features.oversight.review.followed_feedback import map_followed_feedback
 from bot.features.oversight.review.groups import name_equal_diffs
 from bot.features.oversight.review.issue_review import (
     describe_issues,
@@ -43,6 +44,7 @@ from bot.features.oversight.review.issue_review import (
 from bot.features.oversight.review.pin_review import describe_pins
 from bot.features.oversight.review.reverts import describe_reverts
 from bot.features.pulls.checks.rendering import describe_dependency_state, find_head_commit
+from bot.features.pulls.merging.comments.report import CommentReport
 from bot.features.pulls.merging.findings.listing import (
     MergeScope,
     UsersFinding,
@@ -65,6 +67,7 @@ from bot.features.pulls.merging.testing.tested_texts import announce_gap, announ
 from bot.features.pulls.merging.testing.testers import find_last_gap, preview_merge_test
 from bot.features.pulls.merging.texts import describe_stage
 from bot.findings.finding import Finding
+from bot.findings.foreign_commits import list_later_foreign_commits
 from bot.findings.stored import has_untested_commits, list_delivered_commits
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.dependency_report import DependencyEntry
@@ -103,15 +106,19 @@ def describe_review(
     *,
     scope: MergeScope | None = None,
     keeps_backticks: bool = False,
+    with_feedback: bool = False,
 ) -> Review:
     """Return the open pull requests of ``plan`` in merge order, and the work that none of them covers.
 
     Without a ``prediction`` and a ``scope`` from GitHub, the merge is judged from what ecos has read.
     The sentences of ecos are plain text. With ``keeps_backticks``, a page can show the commands in them as code.
+    ``with_feedback`` adds what each commit's agent was asked, which only the terminal may show.
     """
     prediction = prediction or predict_from_state(plan, audience)
     scope = scope or foresee_scope(plan, prediction, audience)
     pulls = _describe_pulls(plan, prediction, audience, language, keeps_backticks=keeps_backticks)
+    if with_feedback:
+        _add_feedback(pulls.values(), plan, scope.comments, audience)
     heads = {pull: row.head or "" for pull, row in pulls.items()}
     warnings = list_warnings(scope, audience)
     left_out = (pull for pull in heads if pull not in prediction.listed)
@@ -179,6 +186,14 @@ def _describe_pulls(
         row.verdict = None if row.issues else judge_pull_without_issue(step.item, plan, audience, language)
         pulls[step.item] = row
     return pulls
+
+
+def _add_feedback(
+    pulls: Iterable[PullReview], plan: IssueId, comments: CommentReport | None, audience: Audience
+) -> None:
+    feedback_by_commit = map_followed_feedback(plan, comments, audience)
+    for pushed in (pushed for pull in pulls for issue in pull.issues for pushed in issue.deliveries):
+        pushed.feedback = feedback_by_commit.get(pushed.commit, ())
 
 
 def _list_uncovered_work(plan: IssueId, covered: Collection[IssueId], work: WorkModel) -> list[IssueId]:
@@ -285,6 +300,7 @@ def _describe_pull(
         by=name_pull_maker(pull, state),
         head=head or None,
         has_untested_commits=is_untested,
+        foreign_commits=list_later_foreign_commits(pull, state),
         head_tested=describe_test_result(find_commit_result(pull, head, state), audience),
         has_unread_push=any(head in commits and head != commits[-1] for commits in delivered),
         merge=_describe_merge_request(pull, audience, language, keeps_backticks=keeps_backticks),

@@ -147,6 +147,8 @@ class PullReview:
     by: str
     head: str | None
     has_untested_commits: bool
+    foreign_commits: Sequence[str] = ()
+    """The commits that follow an agent's work and that no runner pushed, oldest first. Merges are left out."""
     head_tested: PassConditions | None
     has_unread_push: bool
     merge: MergeProgress | None
