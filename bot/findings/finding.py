@@ -15,6 +15,8 @@ class HeadTestOutlook(StrEnum):
 
     UNASKED = "unasked"
     DUE = "due"
+    WITH_TEST_INSTALL = "with-test-install"
+    """Nobody has asked for a test, but the test install of its pins is due, and includes one."""
     NO_RUNNER = "no-runner"
     NOT_ALLOWED = "not-allowed"
     FAULT = "fault"
@@ -70,6 +72,8 @@ class Finding(Record):
     """Whether the test is awaited in the sandbox, where nobody can start a runner."""
     test_outlook: HeadTestOutlook | None = None
     """For commits that no runner has tested, whether one will."""
+    pull_name: str = ""
+    """The pull request of ``test_outlook``, as a command names it."""
     page_path: str = ""
     """The page on which the next step is done, below the address of the item's repository."""
 

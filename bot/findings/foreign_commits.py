@@ -25,6 +25,7 @@ from bot.state.feature_tables.merge_tests import (
     find_test_with_proof,
     list_tests_of_head,
 )
+from bot.state.feature_tables.pin_test_installs import is_test_install_due
 from bot.state.feature_tables.pull_tests import get_pull_tests
 from bot.state.feature_tables.pushed_commits import list_commits_pushed_to_pull
 from bot.state.model import State
@@ -140,6 +141,8 @@ def find_test_outlook(pull: IssueId, head: str, state: State) -> HeadTestOutlook
         return HeadTestOutlook.DUE
     if newest and newest.outcome is MergeTestOutcome.CONFLICT:
         return HeadTestOutlook.CONFLICT
+    if head == state.head_commits.get(pull) and is_test_install_due(pull, state):
+        return HeadTestOutlook.NOT_ALLOWED if find_request_wait(pull, state) else HeadTestOutlook.WITH_TEST_INSTALL
     branches = BRANCHES.of(state).get(pull)
     is_untrusted = (branches and not branches.head) or (pull in state.items and state.items[pull].author.bot)
     return HeadTestOutlook.UNTRUSTED if is_untrusted else HeadTestOutlook.UNASKED

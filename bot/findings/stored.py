@@ -40,6 +40,7 @@ from bot.state.feature_tables.pushed_commits import (
 )
 from bot.state.feature_tables.repairs import is_persons_pull
 from bot.state.model import State
+from bot.state.views import get_issue_ref
 from bot.work.pulls import list_issues_worked_on
 
 KINDS_WITHOUT_TEST = (FindingKind.NO_RECORD, FindingKind.UNTESTED_COMMITS)
@@ -101,7 +102,9 @@ def drop_outdated_objections(findings: Sequence[Finding], pull: IssueId, head: s
 
 def _add_state_of_test(finding: Finding, pull: IssueId, head: str, state: State) -> Finding:
     if finding.kind in KINDS_WITHOUT_TEST:
-        return replace(finding, test_outlook=find_test_outlook(pull, head, state), is_sandbox=state.is_sandbox)
+        outlook = find_test_outlook(pull, head, state)
+        name = str(get_issue_ref(state, pull))
+        return replace(finding, test_outlook=outlook, pull_name=name, is_sandbox=state.is_sandbox)
     # The same commit can have other doubts on another base.
     if finding.kind in KINDS_THAT_STOP_ONCE and (test := find_test_with_proof(pull, head, state)):
         return replace(finding, version=" ".join(test.doubts))

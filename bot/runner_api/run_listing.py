@@ -55,6 +55,14 @@ class RunRow(Struct, frozen=True, kw_only=True, rename={"repairs": "turns"}):
     """The number of the newest attempt. Unlike ``attempts``, it counts repairs and what counts against no limit."""
 
 
+class RunningJob(Struct, frozen=True):
+    """A job without an agent that a runner does now, such as a test."""
+
+    kind: str
+    item: str
+    """What it is about, or empty if that is no item."""
+
+
 class ProfileRow(Struct, frozen=True, kw_only=True):
     """The entry for one runner profile in the list of runs, with its limits and what it has used today."""
 
@@ -93,6 +101,8 @@ class ProfileRow(Struct, frozen=True, kw_only=True):
     """Whether ``name`` is the agent of a token, whose runner's profile may have any name."""
     refusal: str = ""
     """What to upgrade, if its last runner was refused for its version."""
+    jobs: tuple[RunningJob, ...] = ()
+    """What its runners do now besides attempts, reviews and planning."""
 
 
 class RunListing(Struct, frozen=True):

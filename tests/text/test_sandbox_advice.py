@@ -20,8 +20,9 @@ from bot.findings.wording import TEXTS as FINDING_TEXTS
 REACHES_REAL_ECOS = re.compile(r"`ecos (up\b|run`|doctor)")
 ADVICE = [
     (CHECK_TEXTS, "next_step", {"outcome": "no-runner", "name": "api#1", "has_agent": True}),
-    (FINDING_TEXTS, "test_outlook", {"why": "no-runner"}),
-    (FINDING_TEXTS, "test_outlook", {"why": "unasked"}),
+    (FINDING_TEXTS, "test_outlook", {"why": "no-runner", "pull": "api#1"}),
+    (FINDING_TEXTS, "test_outlook", {"why": "with-test-install", "pull": "api#1"}),
+    (FINDING_TEXTS, "test_outlook", {"why": "unasked", "pull": "api#1"}),
     (DRAFT_TEXTS, "why_failed", {"fault": "no-runner"}),
     (DRAFT_TEXTS, "choice_refused", {"problem": "no-runner", "position": 0}),
     (PREFLIGHT_TEXTS, "preflight", {"repositories": ["api"], "warnings": ["No tests."], "more": 0, "results": []}),

@@ -17,7 +17,7 @@ from bot.cli.agents.runner_folder import locate_runner_folder
 from bot.cli.client import remote
 from bot.cli.client.loopback import send_operator_request
 from bot.cli.operations import build_operation_arguments, show_and_get_exit_code
-from bot.cli.output.activities import describe_activity
+from bot.cli.output.activities import describe_activity, name_job_purpose
 from bot.cli.output.formatting import (
     format_count,
     print_safe_text,
@@ -37,7 +37,7 @@ from bot.runner.agents.profiles import load_profiles
 from bot.runner.folder import Folder
 from bot.runner_api import runs
 from bot.runner_api.operations import LIST, SET
-from bot.runner_api.run_listing import List, ProfileRow, RunRow, Set
+from bot.runner_api.run_listing import List, ProfileRow, RunningJob, RunRow, Set
 from bot.text.advice import indent_commands
 
 _HELP_BY_LIMIT = {
@@ -101,6 +101,8 @@ def _render_profile(row: ProfileRow, scripts: Container[str] = (), *, is_sandbox
     # The planning of a split is booked as a review.
     if (reviewing := row.reviewing - row.is_planning) > 0:
         state += f", {reviewing} reviewing"
+    if row.jobs:
+        state += f", {format_count(len(row.jobs), 'other job')}"
     limits = (
         f"{name.replace('_', '-')} {value:g}" for name, value in to_plain(row.limits).items() if value is not None
     )
@@ -124,6 +126,8 @@ def _render_profile(row: ProfileRow, scripts: Container[str] = (), *, is_sandbox
 def _describe_runner_state(row: ProfileRow, *, is_script: bool, is_sandbox: bool) -> str:
     if row.running or row.reviewing:
         return "busy"
+    if row.jobs:
+        return f"busy with {', '.join(map(_name_job, row.jobs))}"
     if row.refusal and not row.is_asking:
         return f"refused: {row.refusal}."
     if row.review_seconds and not (row.attempts or row.is_asking):
@@ -138,6 +142,11 @@ def _describe_runner_state(row: ProfileRow, *, is_script: bool, is_sandbox: bool
     if row.obstacle or row.reached_daily_limit:
         return "connected, but blocked for the reason above"
     return "waits for work"
+
+
+def _name_job(job: RunningJob) -> str:
+    purpose = name_job_purpose(job.kind)
+    return f"{job.item} ({purpose})" if job.item else purpose
 
 
 def _format_cost(row: ProfileRow | RunRow) -> str:

@@ -6,6 +6,7 @@ _PURPOSES_BY_JOB_KIND = {
     **dict.fromkeys(("base_test", "preflight", "command_search"), "checks"),
     **dict.fromkeys(("head_test", "user_test"), "tests"),
     "merge_test": "merge test",
+    "pin_trial": "test install",
     "planning": "planning",
     "plan_review": "review",
 }

@@ -28,7 +28,7 @@ def test_plan_command_prints_pull_request_review_after_merge_order(ecos, monkeyp
         "    ecos has no record of how this work was tested. "
         "A person or an earlier version of ecos may have pushed it.\n"
         "      ecos can test it if its author has write access and `ecos up` or `ecos run` is running. "
-        "Test it: `ecos plan PULL_REQUEST`\n\n"
+        "Test it: `ecos plan 'gerivdb/WAZAA#60'`\n\n"
         "Still missing:\n"
         f"  {later} A part: blocked (waits for {harness.issue})\n\n"
         "Not all comments on GitHub could be read, so one may still be unanswered.\n\n"

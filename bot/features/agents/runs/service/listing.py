@@ -1,6 +1,6 @@
 """Implements ``runs.list``, which lists the profiles with their limits and use, and the agent runs of open issues."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 
 from bot.api.caller import Caller
 from bot.basics.errors import UserMistake
@@ -13,7 +13,7 @@ from bot.features.agents.runs.service.units import convert_settings_to_limits
 from bot.messaging.events.formats import format_timestamp
 from bot.messaging.tokens import OPERATOR_GRANT
 from bot.runner_api import run_listing
-from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS, find_booking
+from bot.state.feature_tables.accounts import PROFILE_ACCOUNTS, find_booking, find_job_booking
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt, Run, find_intervention_reason
 from bot.state.feature_tables.bookings import MICROS_PER_DOLLAR, Usage
 from bot.state.feature_tables.pull_tests import is_run_with_token
@@ -82,7 +82,17 @@ def build_profile_row(caller: Caller, name: str, runners: KnownRunners) -> run_l
         has_token=is_run_with_token(name, caller.state),
         obstacle=explain_pause_or_fault(budget, caller.build_work_model()),
         refusal=refusal,
+        jobs=tuple(_list_running_jobs(caller, name)),
     )
+
+
+def _list_running_jobs(caller: Caller, profile: str) -> Iterator[run_listing.RunningJob]:
+    for lease in caller.ports.job_board.leases.values():
+        # A job with a booking has an agent, and counts as a review or as planning.
+        if lease.taker.agent == profile and not (lease.is_lost or find_job_booking(lease.token, caller.state)):
+            item = lease.job.item
+            name = str(caller.format_item_name(item)) if item and item.repo in caller.sees else ""
+            yield run_listing.RunningJob(kind=lease.job.kind, item=name)
 
 
 def _list_attempts_ended_today(budget: ProfileBudget) -> list[AgentAttempt]:
