@@ -10,12 +10,14 @@ import pytest
 from bot.basics.vocabulary import Permission
 from bot.dashboard.review import store as notes
 from bot.dashboard.review.feedback import comments
+from bot.dashboard.review.feedback.comments import CACHE_MS
 from bot.dashboard.web import Dashboard
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import PollingSettings, ReplicaLimits
 from bot.record.clients import AgentAttemptEnding
 from bot.record.comment import split_comment_id
 from bot.runner_api.agent_tools import Context
+from bot.runner_api.consent import ReadContext
 from bot.runner_api.runs import MAX_CONTEXT_CHARS, PushedWork
 from bot.state.feature_tables.drops import DROPS
 from bot.state.feature_tables.repairs import REPAIRS
@@ -25,6 +27,7 @@ from tests.features.agents.repairs.harness import PolledShift
 from tests.features.agents.repairs.persons_harness import PULL, Desk
 from tests.features.agents.repairs.repair_harness import ISSUE, NUMBER, WAZAA
 from tests.features.agents.runs.joint_harness import API, WEB, get_short_item_name
+from tests.features.agents.runs.run_harness import PROFILE
 from tests.replica.harness import build_seeded_store, parse_issue_name
 from tests.replica.virtual import SimulationSettings
 
@@ -459,3 +462,33 @@ def test_review_of_a_persons_pull_request_shows_its_repair_and_takes_feedback_on
     tab.write_on_line(0, "1 + 1", "Use kilos")
     tab.press(SEND)
     assert desk.job().is_persons_pull
+
+
+def test_comment_that_a_repair_has_carried_out_is_not_offered_to_pass_on():
+    night = play_night(WORKS[:1])
+    pull = parse_issue_name(night.pulls[API])
+    night.act(acts.Review("anna", pull.repo, pull.number, "Never negative", True, path="a.py", line=2))
+    night.comment_and_settle("anna", night.pulls[API], "/ecos repair")
+    assert Tab(night).list_values("pass_on")
+
+    job = night.job()
+    night.ask(ReadContext(PROFILE, job.item, job.token))
+    night.beat(job)
+    night.join(job)
+    night.wait(CACHE_MS)
+
+    tab = Tab(night)
+    assert "anna on GitHub" in tab.html
+    assert not tab.list_values("pass_on")
+
+
+def test_story_counts_attempts_and_does_not_show_the_placeholder_login_of_the_terminal():
+    night = play_night(WORKS[:1])
+    night.run_terminal_command("repair", f"gerivdb/{night.pulls[API]}", "Never negative")
+    night.settle()
+
+    html = Tab(night).html
+
+    assert "<bdi>whoever runs ecos</bdi>" in html
+    assert "<bdi>operator</bdi>" not in html
+    assert "· 1 attempt<" in html

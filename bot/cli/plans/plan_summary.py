@@ -25,8 +25,8 @@ from bot.cli.plans.review import (
     describe_sections,
     show_review,
 )
-from bot.cli.plans.stage import find_stage, format_headline
-from bot.features.agents.runs.turn import Mover
+from bot.cli.plans.stage import find_stage, format_headline, format_usage
+from bot.features.agents.runs.turn import Mover, TurnCause
 from bot.features.oversight.awareness.stage.usage import sum_plan_usage
 from bot.features.oversight.review.data import MissingIssue, PullReview, Review
 from bot.features.oversight.review.issue_review import name_item
@@ -122,7 +122,11 @@ class PlanSummary:
         if self._ending:
             yield self._ending
         if self._stage:
-            yield format_headline(self._stage, sum_plan_usage(self._item, self._audience.work))
+            usage = sum_plan_usage(self._item, self._audience.work)
+            if not (self._step.cause is TurnCause.PIN_TEST_INSTALL and self._step.can_merge):
+                yield format_headline(self._stage, usage)
+            elif words := format_usage(usage):  # "1 of 2 ready for review" would contradict "2 of 2 can merge".
+                yield words
         if self._review.pull_requests:
             doubts = strip_github_markup(summarize_doubts(self._item, self._review, self._audience))
             yield collapse_whitespace(f"{self._describe_prospect()} {doubts}")

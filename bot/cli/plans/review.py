@@ -41,6 +41,7 @@ from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.why.bot_report import BotReport
 from bot.orchestrator.why.waits import STOPPED_BOT_REPORT
+from bot.record.log_text import OPERATOR_IN_WORDS
 from bot.record.plain import from_plain
 from bot.state.feature_tables.merges import MergeStage
 from bot.state.views import get_issue_ref
@@ -214,7 +215,7 @@ def _describe_later_tests(pull: PullReview) -> Iterator[str]:
 
 
 def _name_person(login: str) -> str:
-    return "the person who runs ecos" if login == DASHBOARD_OPERATOR.login else f"@{login}"
+    return OPERATOR_IN_WORDS if login == DASHBOARD_OPERATOR.login else f"@{login}"
 
 
 def _describe_merge(merge: MergeProgress, name: str) -> str:

@@ -51,7 +51,12 @@ def _label_headline(stage: StageDescription) -> str:
 
 def format_headline(stage: StageDescription, usage: PlanUsage) -> str:
     """Return a line such as "3 of 3 ready for review · 18 min of agent time · $1.50"."""
-    parts = [_label_headline(stage), *stage.details]
+    return " · ".join(filter(None, (_label_headline(stage), *stage.details, format_usage(usage))))
+
+
+def format_usage(usage: PlanUsage) -> str:
+    """Return words such as "18 min of agent time · $1.50", or nothing if no agent has worked."""
+    parts = []
     if usage.seconds:
         parts.append(f"{format_duration(usage.seconds)} of agent time")
     if usage.dollars:

@@ -20,10 +20,14 @@ from bot.features.agents.tools.answering import MAX_ANSWER_LENGTH
 from bot.github.feedback import FeedbackReader, LineComment
 from bot.github.files.patch_lines import MAX_CODE_LENGTH, list_patch_lines
 from bot.github.objects import to_actor, to_instant
+from bot.record.clients import AgentAttemptEnding
+from bot.record.comment import CommentKind, make_comment_id
 from bot.record.snapshots import GHOST
+from bot.state.feature_tables.comment_receipts import map_delivered_versions, name_comment_version
 from bot.state.feature_tables.replies import list_standing_replies
 from bot.state.model import State
 from bot.text.escape import unescape_github_text
+from bot.work.pulls import list_issues_worked_on
 
 MAX_CACHED_CHARS = 5_000_000
 _ENTRY_CHARS = 1_000
@@ -98,6 +102,7 @@ async def _describe_comment(comment: LineComment, pull: IssueId, ref: IssueRef, 
     if len(text) > MAX_ANSWER_LENGTH:
         text = f"{text[: MAX_ANSWER_LENGTH - 1]}…"
     line = _find_commented_line(comment)
+    is_carried_out = _is_carried_out(comment, pull, caller.state)
     return FeedbackRow(
         kind="comment",
         remark=Feedback(f"{ref.repo}/{ref.number}", line=line, text=text, is_on_github=True),
@@ -107,7 +112,17 @@ async def _describe_comment(comment: LineComment, pull: IssueId, ref: IssueRef, 
         path=comment.path,
         current_number=comment.line,
         is_outdated=line is not None and comment.line is None,
-        may_pass_on=attributed.origin == "maintainer" and is_by_person(body),
+        may_pass_on=attributed.origin == "maintainer" and is_by_person(body) and not is_carried_out,
+    )
+
+
+def _is_carried_out(comment: LineComment, pull: IssueId, state: State) -> bool:
+    """Return whether an agent has pushed work after it got ``comment``. After a mere reply, a person may insist."""
+    version = name_comment_version(make_comment_id(CommentKind.REVIEW_COMMENT, comment.id), comment.body or "")
+    return any(
+        attempt.ending is AgentAttemptEnding.PULL_REQUEST
+        for item in {pull, *list_issues_worked_on(pull, state, with_inferred=True)}
+        for attempt in map_delivered_versions(item, state).get(version, ())
     )
 
 
