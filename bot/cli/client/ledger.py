@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager, suppress
+from contextvars import ContextVar
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -31,6 +32,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.scan_view import build_scan_view
 from bot.orchestrator.sync.log_upgrade import add_missing_plan_entries
 from bot.record import codec
+from bot.record.entry import CommittedEntry
 from bot.record.log_text import format_timestamp
 from bot.record.observed import AppIdentitySeen
 from bot.record.payload import Decided
@@ -38,6 +40,10 @@ from bot.state.imports import is_filled_by_scan
 from bot.state.model import State
 from bot.system.garbage_collector import pause_garbage_collector
 from bot.text.mentions import parse_single_item_reference
+
+type _LoadedState = tuple[State, CommittedEntry]
+_LOADED_STATES: ContextVar[list[_LoadedState]] = ContextVar("loaded_states")
+"""Within ``reuse_state``: the state of the newest view, if there was one, with its last entry."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -167,8 +173,30 @@ def _load_state(history: HistoryReader, at: Instant | None) -> State:
     index = None if at is None else history.find_index_at_time(at)
     if index == 0:
         raise UserMistake(f"ecos had no data at that time: {_describe_log_start(history)}. Give a later time")
+    loaded_states = _LOADED_STATES.get(None)
     with pause_garbage_collector():
-        return recover_state(history, index)
+        if index is not None or loaded_states is None:
+            return recover_state(history, index)
+        return _advance_loaded_state(loaded_states, history)
+
+
+@contextmanager
+def reuse_state() -> Iterator[None]:
+    """Let each view in this block begin with the state of the one before, since a large state takes seconds to load."""
+    token = _LOADED_STATES.set([])
+    try:
+        yield
+    finally:
+        _LOADED_STATES.reset(token)
+
+
+def _advance_loaded_state(loaded_states: list[_LoadedState], history: HistoryReader) -> State:
+    """Return the state of now, and keep it. A command may open several databases, so the last entry must match."""
+    earlier = next((state for state, entry in loaded_states if entry == history.get_entry(state.applied_index)), None)
+    state = recover_state(history) if earlier is None else catch_up_state(earlier, history)
+    last_entry = history.get_entry(state.applied_index)
+    loaded_states[:] = [(state, last_entry)] if last_entry else []
+    return state
 
 
 def _describe_log_start(history: HistoryReader) -> str:

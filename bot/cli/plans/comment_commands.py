@@ -15,7 +15,7 @@ import click
 from bot.basics.errors import UserMistake
 from bot.basics.vocabulary import Permission, UserId
 from bot.cli.client.checkout import BARE_NUMBER_PATTERN, complete_item
-from bot.cli.client.ledger import get_app_or_default, open_ledger_view_or_empty
+from bot.cli.client.ledger import get_app_or_default, open_ledger_view_or_empty, reuse_state
 from bot.cli.client.new_items import await_new_items
 from bot.cli.client.service import fetch_bot_report
 from bot.cli.descriptions import DESCRIPTIONS, USAGES
@@ -76,6 +76,10 @@ class _FreeFormCommand(click.Command):
         # Without the space, click would find the option -h in a text such as "- [ ] Show it".
         words = [f" {word}" if re.match(r"-+\s", word) else word for word in args]
         return super().parse_args(ctx, words)
+
+    def invoke(self, ctx: click.Context) -> object:
+        with reuse_state():
+            return super().invoke(ctx)
 
     def collect_usage_pieces(self, ctx: click.Context) -> list[str]:
         return ["[OPTIONS]", *self.usage.split()]

@@ -12,7 +12,13 @@ from bot.app.operations import LIST_JOBS
 from bot.basics.errors import Outage, UserMistake
 from bot.basics.vocabulary import DraftId, Language
 from bot.cli.client.default_issue import announce_default_issue, find_first_open_master
-from bot.cli.client.ledger import get_app_or_default, open_ledger_reader, open_ledger_view, open_ledger_view_or_empty
+from bot.cli.client.ledger import (
+    get_app_or_default,
+    open_ledger_reader,
+    open_ledger_view,
+    open_ledger_view_or_empty,
+    reuse_state,
+)
 from bot.cli.client.local_bot import read_bot_address
 from bot.cli.client.loopback import fetch_readiness_checks, send_operator_request
 from bot.cli.client.remote import call_as_operator, with_long_deadline
@@ -338,6 +344,7 @@ def _describe_outcome(outcome: BibliographyCheckOutcome, draft: str) -> str:
 )
 @json_option()
 @pass_environment
+@reuse_state()
 def research_command(environment: Mapping[str, str], domain: str | None, issue: str | None) -> int:
     """Check an issue's references, and propose a bibliography.
 
