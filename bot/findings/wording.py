@@ -169,8 +169,8 @@ def _word_own_evidence(finding: Finding, language: Language) -> Iterator[Finding
     if finding.kind is FindingKind.BROKEN_FILES and finding.commit and finding.commit.files:
         yield from _word_broken_files(finding.commit.files, language)
     if finding.test_outlook:
-        words = say.test_outlook(why=finding.test_outlook.value, pull=finding.pull_name, is_sandbox=finding.is_sandbox)
-        yield FindingDetail(str(words))
+        why = finding.test_outlook.value
+        yield FindingDetail(str(say.test_outlook(why=why, pull=finding.pull_name, is_sandbox=finding.is_sandbox)))
     yield from word_unpublished(finding.unpublished, language)
     yield from word_objections(finding.objections, language)
     for words in finding.person_words:

@@ -33,7 +33,7 @@ from bot.record.fact import TerminalCommandAnswered
 from bot.record.inbound import Actor, FeatureInbound, Inbound
 from bot.record.kind import kind
 from bot.record.link import Provenance
-from bot.record.log_text import LogFormatter, format_provenance
+from bot.record.log_text import LogFormatter, format_provenance, name_actor
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.payload import Done
 from bot.state import keys
@@ -53,7 +53,7 @@ class DraftCommentEditSubmitted(FeatureInbound):
     text: TextId
 
     def describe(self, log: LogFormatter) -> str:
-        return f"{format_provenance(self.by)} edited draft {self.draft} on the dashboard"
+        return f"{name_actor(self.by)} edited draft {self.draft} on the dashboard"
 
 
 @kind("edit-proposal")
