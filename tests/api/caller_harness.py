@@ -6,6 +6,7 @@ from types import SimpleNamespace
 from bot.api.caller import build_caller
 from bot.github.port import GitHubAnswer, NoAnswer
 from bot.messaging.access import RepositoryAccess
+from bot.orchestrator.jobs.board import JobBoard
 from bot.record.clients import ApiTokenGrant
 from bot.record.policy import Agent
 from bot.state.feature_tables.agents import AGENTS, CONSENTS, AgentConsent
@@ -33,7 +34,9 @@ class AccessHarness:
     def __post_init__(self):
         self.access = RepositoryAccess(lambda: self.state, self, lambda: self.now)
         history = SimpleNamespace(get_text=self.texts.get)
-        self.ports = SimpleNamespace(now=lambda: self.now, history=history, github=self, pages="https://github.test")
+        self.ports = SimpleNamespace(
+            now=lambda: self.now, history=history, github=self, pages="https://github.test", job_board=JobBoard()
+        )
 
     async def send(self, call):
         """Answer ``/repos/OWNER/NAME/collaborators/LOGIN/permission``."""

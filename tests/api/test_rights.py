@@ -355,8 +355,10 @@ async def test_status_and_context_name_no_linked_item_that_is_hidden_from_the_ag
     monkeypatch.setattr(context._ContextCollector, "_fetch_comments", AsyncMock(return_value=()))
     monkeypatch.setattr(context, "add_pull_report_to_context", add_no_reviews)
     read_sessions = AsyncMock(return_value={"sessions": [], "session_notes": []})
-    for report in (report_item_status, partial(context.build_context_report, read_sessions, None)):
-        assert ("acme/api" in str(await report(await harness.build_caller(), Context("acme/web#1")))) is is_shown
+    caller = await harness.build_caller()
+    build_context = partial(context.build_context_report, read_sessions, None, reader_of_linked=caller)
+    for report in (report_item_status, build_context):
+        assert ("acme/api" in str(await report(caller, Context("acme/web#1")))) is is_shown
 
 
 async def test_dry_run_shows_a_runner_only_what_the_token_of_the_issue_would_see():
