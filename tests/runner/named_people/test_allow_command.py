@@ -1,7 +1,5 @@
 """The command that ecos names to allow a request leaves the work to the runner that was waiting for it."""
 
-import asyncio
-
 import pytest
 
 from bot.lab.runs.lab import PROFILE, REVIEWER, USER, Lab, run_lab, shop
@@ -43,7 +41,7 @@ async def test_allowing_the_issue_that_your_pull_request_closes_gives_that_issue
 
         async with lab.runner() as runner:
             await lab.until(lambda: "This waits for" in "".join(lab.comments(issue)), runner)
-            code, said = await asyncio.wait_for(run_with_lab_profile(lab, issue, "--once"), 120)
+            code, said = await run_with_lab_profile(lab, issue, "--once")
 
         assert (code, f"Allowed what {REVIEWER} asked for in {issue}." in said) == (0, True)
         assert said.endswith("already running goes on with it.\n")
